@@ -8,8 +8,6 @@ import (
 	"github.com/caulk-go/caulk/internal/sys/hostname"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
-	"github.com/caulk-go/caulk/runner/internal/nodelog"
-	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // TLS contains the names of PEM files for mutual TLS. The zero value means no TLS; otherwise, only
@@ -67,13 +65,4 @@ func checkAccess(c *Config) error {
 		return errors.New("TLS does not protect a Transport of your own: with one, it is only for the client port, and needs ClientCA")
 	}
 	return nil
-}
-
-// checkCluster returns an error unless a node may use a record with the name stored. Unlike other
-// differences, this one is for the operator to decide, and not for the agent.
-func checkCluster(c *Config, stored string) error {
-	if stored == "" || stored == c.Cluster || stored == c.FormerCluster {
-		return nil
-	}
-	return fmt.Errorf("%w: use --cluster %s, or --former-cluster %[2]s to rename it", wire.OtherCluster(stored, c.Cluster), nodelog.Shorten(stored, wire.MaxQuoted))
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/runner/internal/port"
+	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
@@ -199,7 +200,7 @@ func TestRenewalLosesNoPacket(t *testing.T) {
 	a := authority.New()
 	receiver := newShop(t, func(c *Config) { c.Self, c.TLS = 2, certified(t, a, 2) })
 	sender := openShop(t, func(c *Config) { c.TLS, c.Peers = certified(t, a, 1), map[model.ID]string{2: receiver.at} })
-	defer func() { _ = errors.Join(sender.c.Listener.Close(), sender.c.Clients.Close(), sender.bolt.close()) }()
+	defer func() { _ = errors.Join(sender.c.Listener.Close(), sender.c.Clients.Close(), sender.store.Close()) }()
 	defer sender.tracer.close()
 	transport := newPeers(sender.Node)
 	defer transport.close()
@@ -222,15 +223,15 @@ func TestRenewalLosesNoPacket(t *testing.T) {
 func TestNameInData(t *testing.T) {
 	data := t.TempDir()
 	for i, c := range []struct{ name, former, format, says string }{
-		{"", "", recordFormat, ""},
-		{"blue", "", namedRecordFormat, ""},
-		{"blue", "", namedRecordFormat, ""},
+		{"", "", store.RecordFormat, ""},
+		{"blue", "", store.NamedRecordFormat, ""},
+		{"blue", "", store.NamedRecordFormat, ""},
 		{"green", "", "", `it is of the cluster "blue", not of the cluster "green": use --cluster blue`},
 		{"", "", "", `it is of the cluster "blue", not of a cluster without a name`},
 		{"green", "red", "", `it is of the cluster "blue"`},
-		{"green", "blue", namedRecordFormat, ""},
+		{"green", "blue", store.NamedRecordFormat, ""},
 		{"blue", "", "", `it is of the cluster "green"`},
-		{"", "green", recordFormat, ""},
+		{"", "green", store.RecordFormat, ""},
 	} {
 		before, _ := os.ReadFile(filepath.Join(data, DiskName)) // there is none at first
 		n, err := Start(Config{System: tills(t), Self: 1, Data: data, Cluster: c.name, FormerCluster: c.former})
@@ -249,8 +250,12 @@ func TestNameInData(t *testing.T) {
 			t.Errorf("start %d: the total is %v in incarnation %d: %v", i, total, n.roster.incarnation(), err)
 		}
 		n.Stop()
-		if err := n.Wait(); err != nil || !bytes.Contains(n.header, []byte(c.format)) {
-			t.Errorf("start %d: the header is %.100s: %v", i, n.header, err)
+		if err := n.Wait(); err != nil {
+			t.Fatal(err)
+		}
+		record, err := n.store.Storage.Load()
+		if err := errors.Join(err, n.store.Close()); err != nil || !bytes.Contains(record, []byte(c.format)) {
+			t.Errorf("start %d: the record is %.200q: %v", i, record, err)
 		}
 	}
 }

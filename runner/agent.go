@@ -15,6 +15,7 @@ import (
 	"github.com/caulk-go/caulk/internal/values/patch"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
+	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/trace"
@@ -62,7 +63,7 @@ func newAgent(n *Node) *agent {
 //
 // The incarnation is stored before any message contains it, so it is never used twice. A new agent
 // is stored in the state after its first step. hasQueues says that the node has those of its last run.
-func (a *agent) begin(stored record, found bool, start continuity.Start, hasQueues bool) error {
+func (a *agent) begin(stored store.Record, found bool, start continuity.Start, hasQueues bool) error {
 	n := a.n
 	_, refusal := n.roster.own()
 	own, err := n.proposeStamp(start)
@@ -72,16 +73,16 @@ func (a *agent) begin(stored record, found bool, start continuity.Start, hasQueu
 	a.Incarnation, a.countdowns = own.Incarnation, timers.NewCountdowns(n.node, n.tick)
 	a.beginConnections()
 	step := tracelog.Step{Move: tracelog.Wipe}
-	restarts := n.node.Persists() && stored.kept != nil
+	restarts := n.node.Persists() && stored.Kept != nil
 	switch {
 	case restarts:
-		step = tracelog.Step{Move: tracelog.Restart, Kept: n.machine.Digest(a.Agent, stored.kept), Durable: &stored.durable}
-		a.state = n.machine.States[a.Agent-1].MustDecode(string(stored.kept))
+		step = tracelog.Step{Move: tracelog.Restart, Kept: n.machine.Digest(a.Agent, stored.Kept), Durable: &stored.Durable}
+		a.state = n.machine.States[a.Agent-1].MustDecode(string(stored.Kept))
 	case !found && a.Incarnation == 0:
 		step = machine.Begin(n.c.System.Starts, a.Agent)
 	}
 	endsRefusal := refusal != stamp{} && own.Override > refusal.Override
-	if restarts && (endsRefusal || own.Incarnation > stored.incarnation+1) {
+	if restarts && (endsRefusal || own.Incarnation > stored.Incarnation+1) {
 		n.uncheckedFault(model.Wipes, "can have lost data, and goes on with an old state")
 	}
 	n.checkStart(step.Move)
@@ -101,21 +102,21 @@ func (a *agent) begin(stored record, found bool, start continuity.Start, hasQueu
 	if !storesMessages && !showsIncarnation {
 		a.sealIfEmpty()
 	}
-	a.durable, a.keptBytes = stored.durable, len(stored.kept)
+	a.durable, a.keptBytes = stored.Durable, len(stored.Kept)
 	if n.node.Persists() {
-		a.kept, err = n.machine.Follow(a.Agent, stored.kept)
+		a.kept, err = n.machine.Follow(a.Agent, stored.Kept)
 		if err != nil {
 			return err
 		}
 	}
-	if err := n.save(record{a.Incarnation, stored.durable, stored.kept}); err != nil {
+	if err := n.store.Save(store.Record{Incarnation: a.Incarnation, Durable: stored.Durable, Kept: stored.Kept}); err != nil {
 		return err
 	}
 	n.roster.saved(positionOf(a.durable))
 	head := a.head()
 	head.HasQueues = hasQueues
 	if restarts {
-		head.Kept = stored.kept
+		head.Kept = stored.Kept
 	}
 	if err := n.tracer.begin(head); err != nil {
 		return err
@@ -136,15 +137,15 @@ func (a *agent) beginConnections() {
 }
 
 // firstRecord returns the record of a new agent after its first step, and whether that step sends messages.
-func (a *agent) firstRecord(step tracelog.Step) (r record, sends bool, err error) {
+func (a *agent) firstRecord(step tracelog.Step) (r store.Record, sends bool, err error) {
 	step.Point = a.Point
 	o, err := a.n.machine.Execute(&step, nil)
 	if err != nil {
 		return r, false, a.stepError(step, err)
 	}
-	r.durable = tracelog.Point{Incarnation: a.Incarnation, Seq: 1}
+	r.Durable = tracelog.Point{Incarnation: a.Incarnation, Seq: 1}
 	if a.n.node.Persists() {
-		r.kept, err = a.n.machine.Kept(a.Agent, o.After)
+		r.Kept, err = a.n.machine.Kept(a.Agent, o.After)
 	}
 	return r, len(o.Sent) > 0, err
 }
@@ -303,7 +304,7 @@ func (a *agent) persist() error {
 		return nil
 	}
 	began := time.Now()
-	if err := n.saveChange(record{incarnation: a.Incarnation, durable: a.Point}, change, a.kept); err != nil {
+	if err := n.store.SaveChange(store.Record{Incarnation: a.Incarnation, Durable: a.Point}, change, a.kept); err != nil {
 		return err
 	}
 	a.durable, a.keptBytes = a.Point, change.Size()
@@ -315,16 +316,16 @@ func (a *agent) persist() error {
 
 // saveRoster saves the roster with an unchanged state, if a peer has started since it was last saved.
 func (a *agent) saveRoster() error {
-	r := record{incarnation: a.Incarnation, durable: a.durable}
+	r := store.Record{Incarnation: a.Incarnation, Durable: a.durable}
 	switch {
 	case !a.n.roster.isUnsaved.Load():
 		return nil
 	case a.kept == nil:
-		return a.n.save(r)
+		return a.n.store.Save(r)
 	}
 	var same patch.Patch
 	same.Copy(0, a.keptBytes)
-	return a.n.saveChange(r, &same, a.kept)
+	return a.n.store.SaveChange(r, &same, a.kept)
 }
 
 // deliver sends a message to an agent, possibly this one, or to a client.

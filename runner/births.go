@@ -106,7 +106,7 @@ func (r *runs) addressee(to model.ID) wire.Addressee {
 	case r.peers[to-1].birth != 0:
 		return wire.Addressee{Birth: r.peers[to-1].birth}
 	}
-	return wire.Addressee{r.births[to-1], r.births[to-1] != 0}
+	return wire.Addressee{Birth: r.births[to-1], IsHearsay: r.births[to-1] != 0}
 }
 
 // hasLost reports whether a restart has lost the message of an event.

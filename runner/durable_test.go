@@ -48,8 +48,8 @@ func onSlowDisk(t *testing.T) (*shop, *slowStorage, pipe) {
 		c.Listener.Close()
 		c.Listener, c.Transport = nil, sent
 	})
-	d := &slowStorage{s.storage, make(chan []byte), make(chan error)}
-	s.storage = d
+	d := &slowStorage{s.store.Storage, make(chan []byte), make(chan error)}
+	s.store.Storage = d
 	s.serve()
 	return s, d, sent
 }
@@ -149,18 +149,8 @@ func TestAFileThatFails(t *testing.T) {
 func failing(t *testing.T, spoil func(*os.File)) error {
 	t.Helper()
 	s := openShop(t, nil)
-	if err := s.bolt.close(); err != nil {
-		t.Fatal(err)
-	}
-	var file *os.File
-	s.bolt.open = func(name string, flag int, mode os.FileMode) (f *os.File, err error) {
-		file, err = os.OpenFile(name, flag, mode)
-		return file, err
-	}
-	if _, err := s.bolt.Load(); err != nil {
-		t.Fatal(err)
-	}
-	name := s.bolt.name
+	file := s.store.File()
+	name := file.Name()
 	s.serve()
 	const sound = 8 // enough for all pages that the file needs
 	for range sound {
@@ -184,8 +174,8 @@ func failing(t *testing.T, spoil func(*os.File)) error {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer again.bolt.close()
-	if !found || !strings.Contains(s.machine.FormatState(1, r.kept), fmt.Sprintf("Total: %d,", sound)) {
+	defer again.store.Close()
+	if !found || !strings.Contains(s.machine.FormatState(1, r.Kept), fmt.Sprintf("Total: %d,", sound)) {
 		t.Errorf("afterwards the disk has %+v", r)
 	}
 	return why

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
@@ -207,12 +208,12 @@ func (a *agent) remedyLoss() error {
 		if hasState := a.kept != nil && (!isUnseen || own.Resumed != continuity.Position{}); hasState {
 			return a.beginAgain(a.stored(), true, own.Renumbered(known))
 		}
-		return a.beginAgain(record{}, false, own.Renumbered(known))
+		return a.beginAgain(store.Record{}, false, own.Renumbered(known))
 	case continuity.SetAside:
-		if n.bolt == nil {
+		if n.store.File() == nil {
 			return a.retire(known, errors.New(loss+". The system allows a wipe of it, but a node discards no data: start it with an empty storage"))
 		}
-		name, err := n.bolt.setAside(excuse)
+		name, err := n.store.SetAside(excuse)
 		if err != nil {
 			return err
 		}
@@ -228,7 +229,7 @@ func (a *agent) remedyLoss() error {
 	}
 	// Wipe and SetAside begin again without a state. That loses nothing: the node has stored none, or has just kept a copy.
 	if c.remedy != continuity.CarryOn {
-		return a.beginAgain(record{}, false, continuity.Start{Override: excuse})
+		return a.beginAgain(store.Record{}, false, continuity.Start{Override: excuse})
 	}
 	n.loseQueues()
 	own.Override = excuse
@@ -245,14 +246,16 @@ func (a *agent) retire(refusal stamp, err error) error {
 	own, _ := a.n.roster.own()
 	a.n.tracer.abandon(a.Agent, a.committed == 0)
 	a.n.roster.propose(own, refusal)
-	return cmp.Or(a.n.save(a.stored()), err)
+	return cmp.Or(a.n.store.Save(a.stored()), err)
 }
 
 // stored returns the last record of an agent with persistent state.
-func (a *agent) stored() record { return record{a.Incarnation, a.durable, a.kept.Encode()} }
+func (a *agent) stored() store.Record {
+	return store.Record{Incarnation: a.Incarnation, Durable: a.durable, Kept: a.kept.Encode()}
+}
 
 // beginAgain begins a new incarnation with a record, or with a fresh state.
-func (a *agent) beginAgain(stored record, found bool, start continuity.Start) error {
+func (a *agent) beginAgain(stored store.Record, found bool, start continuity.Start) error {
 	n := a.n
 	n.tracer.abandon(a.Agent, a.committed == 0)
 	for _, l := range n.links { // before the stamp changes, because a packet names one incarnation

@@ -15,6 +15,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/validate"
@@ -237,12 +238,12 @@ func TestADowngradeIsNoLoss(t *testing.T) {
 	inRack(t, storeSystem(t), func(r *rack) {
 		r.put(3, "k", "v")
 		r.kill(3)
-		h, stored, err := decodeRecord(r.disks[3].record)
+		h, stored, err := store.DecodeRecord(r.disks[3].record)
 		if err != nil || h.Roster == nil {
 			r.t.Fatalf("the record has no roster: %v", err)
 		}
 		h.Roster = nil
-		r.replace(3, memory{stored.encode(wire.LengthAndJSON(h))}, 0)
+		r.replace(3, memory{stored.Encode(wire.LengthAndJSON(h))}, 0)
 		r.expect(3, "k", "v")
 	})
 }
@@ -393,7 +394,7 @@ func (r *room) ask(id model.ID, value string) string {
 // The procedures of the manual work, with a state that needs a journal.
 func TestBackUpAndRestore(t *testing.T) {
 	r := newRoom(t, largeStoreSystem(t))
-	all, value := []model.ID{1, 2, 3}, strings.Repeat("v", 2*smallState)
+	all, value := []model.ID{1, 2, 3}, strings.Repeat("v", 2*store.SmallState)
 	expect := func(procedure string) {
 		for _, id := range all {
 			if got := r.ask(id, ""); got != value {

@@ -12,10 +12,6 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
-// rosterFormat names a stored roster: it is a key in the file of the default storage, and otherwise a field in the header of
-// a record. Earlier releases ignore both. The value has a checksum, the agent, the number of agents, the refusal, the stamps, and any seal.
-const rosterFormat = "caulk/roster/v1"
-
 // disputeTime is how long a packet keeps a dispute alive. Both nodes greet each other meanwhile, at least every maxPause,
 // so a dispute ends only if they agree, or if one has gone.
 const disputeTime = 3 * maxPause
@@ -242,7 +238,8 @@ func (r *roster) takeAccusation(isUnseen bool) accusation {
 	return a
 }
 
-// encode returns the roster for a storage.
+// encode returns the roster for a storage: a checksum, the agent, the number of agents, the refusal,
+// the stamps, and any seal.
 func (r *roster) encode() []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -31,6 +31,7 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/port"
+	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
@@ -128,10 +129,7 @@ type Node struct {
 	began   int           // the time of the start, as in the numbers of packets
 	tick    time.Duration // 0 if the agent has no countdowns
 
-	storage     Storage
-	bolt        *boltFile // nil if there is another storage
-	header      []byte    // of its records, encoded
-	headerTypes int       // the machine's KnownTypes that the header describes
+	store       *store.Store
 	transport   Transport
 	credentials *mtls.Credentials // nil without TLS
 
@@ -216,12 +214,12 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 		n.logIncarnation()
 		n.logName()
 		n.logAssumptions()
-		start := continuity.Start{HasRecord: found, Incarnation: stored.incarnation, Durable: positionOf(stored.durable), Override: c.Incarnation}
+		start := continuity.Start{HasRecord: found, Incarnation: stored.Incarnation, Durable: positionOf(stored.Durable), Override: c.Incarnation}
 		err = n.agent.begin(stored, found, start, n.restoreQueues(stored))
 	}
 	if err != nil {
 		n.tracer.close()
-		return nil, errors.Join(err, n.bolt.close())
+		return nil, errors.Join(err, n.store.Close())
 	}
 	return n, nil
 }
@@ -301,7 +299,7 @@ func (n *Node) close() {
 		p.Close()
 	}
 	n.tracer.close()
-	n.err = cmp.Or(n.err, n.bolt.close())
+	n.err = cmp.Or(n.err, n.store.Close())
 	n.log.Flush()
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -58,7 +59,7 @@ func (p sealedPeer) isEmpty() bool { return len(p.In.Waiting)+len(p.Out.Waiting)
 
 // keepsQueues reports whether the node stores a seal when it stops.
 func (n *Node) keepsQueues() bool {
-	return n.c.System.Network != model.TCP && n.storage != nil && len(n.links) > 0
+	return n.c.System.Network != model.TCP && n.store.Storage != nil && len(n.links) > 0
 }
 
 // sealsWhenQuiet reports whether it also does so while it runs. Node.Receive cannot wait for the removal of a seal.
@@ -73,11 +74,11 @@ func (n *Node) meaningOfBodies() string {
 }
 
 // restoreQueues takes the seal that belongs to a record. It reports whether the queues are now as the last run has left them.
-func (n *Node) restoreQueues(stored record) (isComplete bool) {
+func (n *Node) restoreQueues(stored store.Record) (isComplete bool) {
 	var s queueSeal
 	before, _ := n.roster.own()
 	isExcused := n.c.Incarnation > before.Override // the record can be an old copy
-	if json.Unmarshal(n.roster.takeSeal(), &s) != nil || s.Incarnation != stored.incarnation || isExcused {
+	if json.Unmarshal(n.roster.takeSeal(), &s) != nil || s.Incarnation != stored.Incarnation || isExcused {
 		return false
 	}
 	isComplete = true
@@ -168,7 +169,7 @@ func (a *agent) saveAtStop() error {
 			return err
 		}
 	}
-	return a.n.bolt.compact()
+	return a.n.store.Compact()
 }
 
 // sealed returns the messages of the link. Its goroutine must have no packet on its way.

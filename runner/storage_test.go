@@ -1,42 +1,14 @@
 package runner
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/runner/internal/store"
 )
-
-// Each new folder is durable in its parent, and so is the last that exists: a node can have crashed before its sync.
-func TestNewFoldersAreDurable(t *testing.T) {
-	dir := t.TempDir()
-	var synced []string
-	sync := func(above string) error {
-		entries, err := os.ReadDir(above)
-		synced = append(synced, fmt.Sprint(strings.TrimPrefix(above, dir), entries))
-		return err
-	}
-	for range 2 { // the second time, they exist
-		if err := makeFolder(filepath.Join(dir, "a", "b", "c"), sync); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if got := fmt.Sprint(synced[1:]); got != "[[d a/] /a[d b/] /a/b[d c/] /a/b[d c/]]" || !strings.HasPrefix(synced[0], filepath.Dir(dir)+"[") {
-		t.Errorf("these were synced: %s", got)
-	}
-	file := filepath.Join(dir, "file")
-	if err := os.WriteFile(file, nil, 0o666); err != nil {
-		t.Fatal(err)
-	}
-	for _, bad := range []string{file, filepath.Join(file, "d")} {
-		if err := makeFolder(bad, sync); err == nil {
-			t.Errorf("%s is taken for a folder", bad)
-		}
-	}
-}
 
 // Files of other agents and damaged files are rejected with a one-line error, and not changed.
 func TestForeignAndDamagedFiles(t *testing.T) {
@@ -62,7 +34,7 @@ func TestForeignAndDamagedFiles(t *testing.T) {
 		c.Listener, c.Clients = nil, nil
 		n, err := open(c)
 		if err == nil {
-			_ = n.bolt.close()
+			_ = n.store.Close()
 			t.Errorf("it is taken; it should be refused: %s", says)
 		} else if !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("it is refused by %q, not for: %s", err, says)
@@ -84,7 +56,7 @@ func TestForeignAndDamagedFiles(t *testing.T) {
 	other = s.c
 	other.System.Name = "bank"
 	refused(other, "it is for agent 1 of 3 of till, not for agent 1 of 3 of bank")
-	record := strings.Index(string(whole), recordFormat)
+	record := strings.Index(string(whole), store.RecordFormat)
 	if record < 0 {
 		t.Fatal("the file does not say what it is")
 	}
@@ -117,7 +89,7 @@ func TestForeignAndDamagedFiles(t *testing.T) {
 		if kept := s.machine.FormatState(1, n.agent.kept.Encode()); !strings.Contains(kept, "Total: 5,") {
 			t.Errorf("damaged at byte %d, it is taken for %s", at, kept)
 		}
-		_ = n.bolt.close()
+		_ = n.store.Close()
 	}
 	if taken == 0 || taken*step >= len(whole)-5*64 {
 		t.Errorf("of %d bytes, damage anywhere is taken %d times", len(whole), taken)

@@ -1,4 +1,4 @@
-package runner
+package store
 
 import (
 	"encoding/json"
@@ -15,32 +15,33 @@ import (
 // A record consists of the SHA-256 of the rest; the header, as JSON after its length; the
 // incarnation; the incarnation and seq of the last durable step; and the persistent state.
 const (
-	namedRecordFormat = "caulk/record/v3" // the header has the name of a cluster
-	recordFormat      = "caulk/record/v2"
+	NamedRecordFormat = "caulk/record/v3" // the header has the name of a cluster
+	RecordFormat      = "caulk/record/v2"
 	secondFormat      = "caulk/record/v1" // the header has no description
 	firstFormat       = "caulk/node/v1"   // and is stored apart: see joinFirstRecord
 )
 
-// header says whose record it is, and how to read the state.
-type header struct {
+// Header says whose record it is, and how to read the state.
+type Header struct {
 	wire.Identity
 	machine.Description
 	Roster []byte `json:"caulk/roster/v1,omitempty"` // see rosterFormat
 }
 
-// record is the content of a Storage.
-type record struct {
-	incarnation int            // of the current or last run
-	durable     tracelog.Point // the last step in the record
-	kept        []byte         // the persistent state; nil if the agent had none
+// Record is the content of a Storage.
+type Record struct {
+	Incarnation int            // of the current or last run
+	Durable     tracelog.Point // the last step in the record
+	Kept        []byte         // the persistent state; nil if the agent had none
 }
 
-// encode returns the record with an encoded header.
-func (r record) encode(header []byte) []byte {
-	return wire.WithChecksum(header, wire.AppendNumbers(nil, r.incarnation, r.durable.Incarnation, r.durable.Seq), r.kept)
+// Encode returns the record with an encoded header.
+func (r Record) Encode(header []byte) []byte {
+	return wire.WithChecksum(header, wire.AppendNumbers(nil, r.Incarnation, r.Durable.Incarnation, r.Durable.Seq), r.Kept)
 }
 
-func decodeRecord(text []byte) (h header, r record, err error) {
+// DecodeRecord is the inverse of Record.Encode.
+func DecodeRecord(text []byte) (h Header, r Record, err error) {
 	rest, err := wire.CutChecksum(text)
 	if err != nil {
 		return h, r, err
@@ -49,11 +50,11 @@ func decodeRecord(text []byte) (h header, r record, err error) {
 	if json.Unmarshal(d.Bytes(), &h) != nil {
 		return h, r, errors.New("it has no header")
 	}
-	r = record{incarnation: d.Int(), durable: tracelog.Point{Incarnation: d.Int(), Seq: d.Int()}}
+	r = Record{Incarnation: d.Int(), Durable: tracelog.Point{Incarnation: d.Int(), Seq: d.Int()}}
 	if d.HasFailed {
 		return h, r, errors.New("it is truncated")
 	}
-	r.kept = append(r.kept, d.Rest...)
+	r.Kept = append(r.Kept, d.Rest...)
 	return h, r, nil
 }
 
@@ -82,62 +83,62 @@ func joinFirstRecord(owner, text []byte) ([]byte, error) {
 
 // readRecord returns a stored record as this version of the agent needs it. It writes nothing: the
 // next Save replaces the record as a whole, which makes a migration atomic.
-func (n *Node) readRecord(name string, text []byte) (record, error) {
-	h, r, err := decodeRecord(text)
+func (s *Store) readRecord(name string, text []byte) (Record, error) {
+	h, r, err := DecodeRecord(text)
 	if err != nil {
 		return r, damaged(name, err)
 	}
-	if n.bolt != nil {
-		h.Roster = n.bolt.roster
+	if s.bolt != nil {
+		h.Roster = s.bolt.roster
 	}
 	if h.Roster != nil {
-		if err := n.roster.load(h.Roster); err != nil {
+		if err := s.LoadRoster(h.Roster); err != nil {
 			return r, damaged(name, err)
 		}
 	}
 	outdated := h.Format == secondFormat || h.Format == firstFormat
-	if !outdated && h.Format != recordFormat && h.Format != namedRecordFormat {
-		return r, fmt.Errorf("%s has the format %q, and this caulk reads up to %s: use a later one", name, nodelog.Shorten(h.Format, wire.MaxQuoted), namedRecordFormat)
+	if !outdated && h.Format != RecordFormat && h.Format != NamedRecordFormat {
+		return r, fmt.Errorf("%s has the format %q, and this caulk reads up to %s: use a later one", name, nodelog.Shorten(h.Format, wire.MaxQuoted), NamedRecordFormat)
 	}
-	if err := checkOwner(n, h.Identity); err != nil {
+	if err := s.checkOwner(h.Identity); err != nil {
 		return r, fmt.Errorf("%s does not belong to this node: %w", name, err)
 	}
-	if h.Cluster != n.c.Cluster {
-		n.log.Printf("%s was of %s, and becomes that of %s", name, wire.DescribeCluster(h.Cluster), wire.DescribeCluster(n.c.Cluster))
+	if h.Cluster != s.Cluster {
+		s.Log.Printf("%s was of %s, and becomes that of %s", name, wire.DescribeCluster(h.Cluster), wire.DescribeCluster(s.Cluster))
 	}
-	r.durable.Agent = n.c.Self
-	if r.kept == nil {
-		if n.node.StateType().Size() == 0 {
-			r.kept = []byte{} // the state is empty, and not missing
+	r.Durable.Agent = s.Self
+	if r.Kept == nil {
+		if s.node.StateType().Size() == 0 {
+			r.Kept = []byte{} // the state is empty, and not missing
 		}
 		return r, nil
 	}
-	r.kept, err = n.machine.Migrate(n.c.Self, r.kept, h.Types, h.Description)
-	now := n.identity()
-	changed := h.Types != now.Types || h.Migrations != n.machine.Migrations(n.c.Self) || now.SameNode(h.Identity) != nil
-	if err == nil && (changed || !n.node.Persists()) {
-		err = tryRestart(n, r)
+	r.Kept, err = s.Machine.Migrate(s.Self, r.Kept, h.Types, h.Description)
+	now := s.identity()
+	changed := h.Types != now.Types || h.Migrations != s.Machine.Migrations(s.Self) || now.SameNode(h.Identity) != nil
+	if err == nil && (changed || !s.node.Persists()) {
+		err = s.tryRestart(r)
 	}
 	if err != nil {
 		return r, fmt.Errorf("%s cannot be read by this version of the agent, and was not changed: %w", name, err)
 	}
 	if changed || outdated {
-		n.log.Printf("migrating %s, which another version has written", name)
+		s.Log.Printf("migrating %s, which another version has written", name)
 	}
 	return r, nil
 }
 
 // checkOwner returns an error unless the node may use the record of a node with an identity.
-func checkOwner(n *Node, stored wire.Identity) error {
-	if err := checkCluster(&n.c, stored.Cluster); err != nil {
+func (s *Store) checkOwner(stored wire.Identity) error {
+	if err := s.checkCluster(stored.Cluster); err != nil {
 		return err
 	}
-	now := n.identity()
+	now := s.identity()
 	difference := now.SameNode(stored)
 	if difference == nil {
 		return nil
 	}
-	compatible, err := n.machine.Compatible(stored.Public(), now.Public())
+	compatible, err := s.Machine.Compatible(stored.Public(), now.Public())
 	if err != nil || compatible {
 		return err
 	}
@@ -146,12 +147,12 @@ func checkOwner(n *Node, stored wire.Identity) error {
 
 // tryRestart returns an error if the agent cannot restart with a migrated state, or would lose a part of it.
 // The earlier version can still use the record then.
-func tryRestart(n *Node, r record) error {
-	if !n.node.Persists() {
+func (s *Store) tryRestart(r Record) error {
+	if !s.node.Persists() {
 		return errors.New("it has a persistent state, but the agent has no method Persist: add one, or start with an empty folder")
 	}
-	at := tracelog.Point{Agent: n.c.Self, Incarnation: max(n.c.Incarnation, r.incarnation+1)}
-	o, err := n.machine.Execute(&tracelog.Step{Point: at, Move: tracelog.Restart}, r.kept)
+	at := tracelog.Point{Agent: s.Self, Incarnation: max(s.Incarnation, r.Incarnation+1)}
+	o, err := s.Machine.Execute(&tracelog.Step{Point: at, Move: tracelog.Restart}, r.Kept)
 	if panicked, ok := errors.AsType[*call.PanicError](err); ok {
 		return errors.New(panicked.Line())
 	}
@@ -161,15 +162,24 @@ func tryRestart(n *Node, r record) error {
 	if err != nil {
 		return err
 	}
-	return n.machine.CheckPersisted(n.c.Self, r.kept, o.After)
+	return s.Machine.CheckPersisted(s.Self, r.Kept, o.After)
 }
 
 // identity returns the identity in the records of this node.
-func (n *Node) identity() wire.Identity {
-	i := wire.PacketIdentity(n.machine, n.c.Cluster, n.c.Self)
-	i.Format, i.Types = recordFormat, n.machine.StateTypes[n.c.Self-1]
-	if n.c.Cluster != "" {
-		i.Format = namedRecordFormat
+func (s *Store) identity() wire.Identity {
+	i := wire.PacketIdentity(s.Machine, s.Cluster, s.Self)
+	i.Format, i.Types = RecordFormat, s.Machine.StateTypes[s.Self-1]
+	if s.Cluster != "" {
+		i.Format = NamedRecordFormat
 	}
 	return i
+}
+
+// checkCluster returns an error unless a node may use a record with the name stored. Unlike other
+// differences, this one is for the operator to decide, and not for the agent.
+func (s *Store) checkCluster(stored string) error {
+	if stored == "" || stored == s.Cluster || stored == s.FormerCluster {
+		return nil
+	}
+	return fmt.Errorf("%w: use --cluster %s, or --former-cluster %[2]s to rename it", wire.OtherCluster(stored, s.Cluster), nodelog.Shorten(stored, wire.MaxQuoted))
 }

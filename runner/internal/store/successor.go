@@ -1,4 +1,4 @@
-package runner
+package store
 
 import (
 	"errors"
@@ -75,7 +75,7 @@ func (b *boltFile) succeed(tx *bbolt.Tx) error {
 }
 
 // saveAtOnce makes a successor the journal, with the numbers of a record. Until its last transaction, the file has the previous record.
-func (b *boltFile) saveAtOnce(r record, s *successor) error {
+func (b *boltFile) saveAtOnce(r Record, s *successor) error {
 	b.journal.next = s
 	for !s.isComplete() {
 		err := b.update(func(tx *bbolt.Tx) error {

@@ -1,4 +1,4 @@
-package runner
+package store
 
 import (
 	"bytes"
@@ -29,7 +29,7 @@ var (
 // record is damaged.
 type boltFile struct {
 	name    string
-	open    func(name string, flag int, mode os.FileMode) (*os.File, error) // os.OpenFile, except in tests
+	file    *os.File // that of db
 	db      *bbolt.DB
 	journal journal
 
@@ -50,10 +50,9 @@ func (b *boltFile) Load() (record []byte, err error) {
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
-	var file *os.File
 	open := func(name string, flag int, mode os.FileMode) (_ *os.File, err error) {
-		file, err = b.open(name, flag, mode)
-		return file, err
+		b.file, err = os.OpenFile(name, flag, mode)
+		return b.file, err
 	}
 	if err == nil {
 		b.db, err = bbolt.Open(b.name, 0o600, &bbolt.Options{Timeout: time.Second, OpenFile: open})
@@ -70,7 +69,7 @@ func (b *boltFile) Load() (record []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := makeDurable(file, b.db.Info().PageSize); err != nil {
+	if err := makeDurable(b.file, b.db.Info().PageSize); err != nil {
 		return nil, fmt.Errorf("cannot write %s: %w", b.name, wholefile.Bare(err))
 	}
 	return record, nil
@@ -200,16 +199,16 @@ func (b *boltFile) create(record []byte) error {
 	return os.Rename(unfinished, b.name)
 }
 
-// setAside copies the file, before the node replaces its state. It returns the name of the copy, which has the first free
+// SetAside copies the File, before the node replaces its state. It returns the name of the copy, which has the first free
 // number from the given one: after a restore of the cluster, the numbers repeat.
-func (b *boltFile) setAside(number int) (name string, err error) {
-	name = fmt.Sprintf("%s.before-%d", b.name, number)
+func (s *Store) SetAside(number int) (name string, err error) {
+	name = fmt.Sprintf("%s.before-%d", s.bolt.name, number)
 	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, os.ErrExist) {
-		return b.setAside(number + 1)
+		return s.SetAside(number + 1)
 	}
 	if err == nil {
-		err = b.copyTo(file)
+		err = s.bolt.copyTo(file)
 	}
 	if err != nil {
 		return "", fmt.Errorf("cannot write %s: %w; the node stops, and its data is unchanged", name, wholefile.Bare(err))
@@ -230,7 +229,9 @@ func (b *boltFile) copyTo(file *os.File) error {
 	return nil
 }
 
-func (b *boltFile) close() error {
+// Close closes the file, if there is one.
+func (s *Store) Close() error {
+	b := s.bolt
 	if b == nil || b.db == nil {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package runner
+package store
 
 import (
 	"bytes"
@@ -29,8 +29,8 @@ var (
 )
 
 const (
-	// A state up to smallState is always written whole. That costs little more, and earlier releases can read it.
-	smallState = 16 << 10
+	// A state up to SmallState is always written whole. That costs little more, and earlier releases can read it.
+	SmallState = 16 << 10
 
 	// The patches can be as large as the state, plus journalSlack. So new bases at most double what is written.
 	journalSlack = 1 << 20
@@ -40,7 +40,7 @@ const (
 type journal struct {
 	chain          []byte
 	patches, bytes int
-	last           record     // the numbers of the last commit
+	last           Record     // the numbers of the last commit
 	next           *successor // nil unless one is being written
 }
 
@@ -60,34 +60,34 @@ func (j *journal) add(patch []byte) (key []byte) {
 	return binary.BigEndian.AppendUint64(nil, uint64(j.patches))
 }
 
-// saveChange is save for a record whose state is kept, which differs from the stored one by a change.
-func (n *Node) saveChange(r record, change *patch.Patch, kept *machine.Persistent) error {
-	b, size := n.bolt, change.Size()
-	if b == nil || size <= smallState {
-		r.kept = kept.Encode()
-		return n.save(r)
+// SaveChange is Save for a record whose state is kept, which differs from the stored one by a change.
+func (s *Store) SaveChange(r Record, change *patch.Patch, kept *machine.Persistent) error {
+	b, size := s.bolt, change.Size()
+	if b == nil || size <= SmallState {
+		r.Kept = kept.Encode()
+		return s.Save(r)
 	}
-	hasNewHeader := n.refreshHeader()
+	hasNewHeader := s.refreshHeader()
 	canContinue := !hasNewHeader && b.journal.chain != nil
 	isFull := b.journal.bytes+change.Length() > size+journalSlack
 	if size <= partSize && (isFull || !canContinue) {
-		r.kept = kept.Encode()
-		return b.saveBase(r, r.encode(n.header))
+		r.Kept = kept.Encode()
+		return b.saveBase(r, r.Encode(s.header))
 	}
 	if isMostlyNew := change.Length() > size/2+partSize; isMostlyNew || !canContinue {
-		return b.saveAtOnce(r, newSuccessor(r.encode(n.header), kept.Whole()))
+		return b.saveAtOnce(r, newSuccessor(r.Encode(s.header), kept.Whole()))
 	}
 	if err := b.savePatch(r, change.Append(nil)); err != nil {
 		return err
 	}
 	if b.journal.next == nil && b.journal.bytes > size+journalSlack {
-		b.journal.next = newSuccessor(r.encode(n.header), kept.Whole())
+		b.journal.next = newSuccessor(r.Encode(s.header), kept.Whole())
 	}
 	return nil
 }
 
 // saveBase begins a new journal with the encoding of a record.
-func (b *boltFile) saveBase(r record, text []byte) error {
+func (b *boltFile) saveBase(r Record, text []byte) error {
 	b.journal = newJournal(text)
 	return b.update(func(tx *bbolt.Tx) error {
 		return errors.Join(dropJournal(tx), putIn(tx, baseBucket, recordKey, text), b.journal.summarize(tx, r))
@@ -95,7 +95,7 @@ func (b *boltFile) saveBase(r record, text []byte) error {
 }
 
 // savePatch adds a commit to the journal, and a part to its successor. It does not use the state in r.
-func (b *boltFile) savePatch(r record, patch []byte) error {
+func (b *boltFile) savePatch(r Record, patch []byte) error {
 	return b.update(func(tx *bbolt.Tx) (err error) {
 		j := &b.journal
 		switch {
@@ -111,10 +111,10 @@ func (b *boltFile) savePatch(r record, patch []byte) error {
 	})
 }
 
-func (j *journal) summarize(tx *bbolt.Tx, r record) error {
-	r.kept = j.proof(tx)
+func (j *journal) summarize(tx *bbolt.Tx, r Record) error {
+	r.Kept = j.proof(tx)
 	j.last = r
-	return putIn(tx, bucketName, recordKey, r.encode(summaryHeader))
+	return putIn(tx, bucketName, recordKey, r.Encode(summaryHeader))
 }
 
 func (j *journal) proof(tx *bbolt.Tx) []byte {
@@ -140,7 +140,7 @@ func isSummary(text []byte) bool {
 
 // readJournal returns the whole record that a summary stands for.
 func readJournal(tx *bbolt.Tx, summary []byte) ([]byte, error) {
-	_, last, err := decodeRecord(summary)
+	_, last, err := DecodeRecord(summary)
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +148,7 @@ func readJournal(tx *bbolt.Tx, summary []byte) ([]byte, error) {
 	if bucket := tx.Bucket(baseBucket); bucket != nil {
 		text = bucket.Get(recordKey)
 	}
-	h, base, err := decodeRecord(text)
+	h, base, err := DecodeRecord(text)
 	if err != nil {
 		return nil, err
 	}
@@ -161,15 +161,16 @@ func readJournal(tx *bbolt.Tx, summary []byte) ([]byte, error) {
 			j.add(value)
 		}
 	}
-	if !bytes.Equal(last.kept, j.proof(tx)) {
+	if !bytes.Equal(last.Kept, j.proof(tx)) {
 		return nil, errors.New("the checksum of its journal is wrong")
 	}
-	last.kept, err = patch.Apply(base.kept, patches...)
-	return last.encode(wire.LengthAndJSON(h)), err
+	last.Kept, err = patch.Apply(base.Kept, patches...)
+	return last.Encode(wire.LengthAndJSON(h)), err
 }
 
-// compact replaces a journal by a whole record, which earlier releases can read.
-func (b *boltFile) compact() error {
+// Compact replaces a journal by a whole record, which earlier releases can read.
+func (s *Store) Compact() error {
+	b := s.bolt
 	if b == nil || b.journal.chain == nil {
 		return nil
 	}
