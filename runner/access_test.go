@@ -246,8 +246,8 @@ func TestNameInData(t *testing.T) {
 			t.Fatalf("start %d: %v", i, err)
 		}
 		total, err := n.Call(t.Context(), coin(1))
-		if err != nil || total != coin(n.roster.incarnation()+1) {
-			t.Errorf("start %d: the total is %v in incarnation %d: %v", i, total, n.roster.incarnation(), err)
+		if err != nil || total != coin(n.roster.Incarnation()+1) {
+			t.Errorf("start %d: the total is %v in incarnation %d: %v", i, total, n.roster.Incarnation(), err)
 		}
 		n.Stop()
 		if err := n.Wait(); err != nil {

@@ -65,7 +65,7 @@ func newAgent(n *Node) *agent {
 // is stored in the state after its first step. hasQueues says that the node has those of its last run.
 func (a *agent) begin(stored store.Record, found bool, start continuity.Start, hasQueues bool) error {
 	n := a.n
-	_, refusal := n.roster.own()
+	_, refusal := n.roster.Own()
 	own, err := n.proposeStamp(start)
 	if err != nil {
 		return err
@@ -112,7 +112,7 @@ func (a *agent) begin(stored store.Record, found bool, start continuity.Start, h
 	if err := n.store.Save(store.Record{Incarnation: a.Incarnation, Durable: stored.Durable, Kept: stored.Kept}); err != nil {
 		return err
 	}
-	n.roster.saved(positionOf(a.durable))
+	n.roster.Saved(positionOf(a.durable))
 	head := a.head()
 	head.HasQueues = hasQueues
 	if restarts {
@@ -308,7 +308,7 @@ func (a *agent) persist() error {
 		return err
 	}
 	a.durable, a.keptBytes = a.Point, change.Size()
-	n.roster.saved(positionOf(a.durable))
+	n.roster.Saved(positionOf(a.durable))
 	n.vitals.commits.Add(1)
 	n.vitals.saving.Add(int64(time.Since(began)))
 	return nil
@@ -318,7 +318,7 @@ func (a *agent) persist() error {
 func (a *agent) saveRoster() error {
 	r := store.Record{Incarnation: a.Incarnation, Durable: a.durable}
 	switch {
-	case !a.n.roster.isUnsaved.Load():
+	case !a.n.roster.IsUnsaved.Load():
 		return nil
 	case a.kept == nil:
 		return a.n.store.Save(r)

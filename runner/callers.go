@@ -87,7 +87,7 @@ func (c *callers) returnSlot(slot int) {
 // incarnation unnoticed, so the numbers after a restart begin at random.
 func (c *callers) nextNumber() int {
 	number := int(c.numbers.Add(1))
-	if incarnation := c.n.roster.incarnation(); incarnation > 0 {
+	if incarnation := c.n.roster.Incarnation(); incarnation > 0 {
 		number += incarnation<<32 + c.skipped
 	}
 	return number
@@ -96,7 +96,7 @@ func (c *callers) nextNumber() int {
 // idOf returns the ID for a result of nextNumber, or for a negated slot. It depends on the identity of the storage and its override,
 // so that a node which has lost data gets no answers that were meant for its earlier clients.
 func (c *callers) idOf(serial int) model.ID {
-	own, _ := c.n.roster.own()
+	own, _ := c.n.roster.Own()
 	serial += own.Folder * (2*own.Override + 1)
 	low, high := serial&(1<<lowBits-1), serial>>lowBits&(1<<highBits-1)
 	return model.ID(firstChosenID+high<<32+chosenBit+low<<agentBits) + c.n.c.Self

@@ -155,7 +155,7 @@ func TestAnswersAreSentOnce(t *testing.T) {
 	if p, _ = l.next(); !strings.HasSuffix(string(p.text), "message") || !l.sent(p, nil) {
 		t.Errorf("it repeats %q", p.text)
 	}
-	n.roster.hear(2, nil)
+	n.roster.Hear(2, nil)
 	l.deliverAnswer(wire.Message{To: 9})
 	if p, _ := l.next(); !p.isEmpty() || n.vitals.droppedAnswers.Load() != 2 {
 		t.Errorf("a node that is known to be old gets %+v", p)

@@ -48,7 +48,7 @@ type arrival struct {
 // enqueue passes the messages of a packet to the inbox. It returns false if the packet is a repetition, or late.
 func (n *Node) enqueue(head wire.Head, events ...event) bool {
 	h := arrival{Head: head}
-	own, _ := n.roster.own()
+	own, _ := n.roster.Own()
 	h.isToThisRun = h.Link.ToRun == own.Run
 	// A Transport can also repeat a packet by itself. The number of a packet is the time of its sending.
 	isOld := n.c.Transport != nil && h.Link.IsKnown && h.Number < n.began

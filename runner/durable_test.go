@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/roster"
 )
 
 // slowStorage is a storage whose Save blocks until the test permits it to return.
@@ -169,7 +170,7 @@ func failing(t *testing.T, spoil func(*os.File)) error {
 	c := s.c
 	c.Listener, c.Clients = nil, nil
 	again := &Node{c: c, machine: s.machine, node: s.node}
-	again.roster = newRoster(&again.c)
+	again.roster = roster.New(&again.c.System, again.c.Self)
 	r, found, err := again.openStorage()
 	if err != nil {
 		t.Fatal(err)

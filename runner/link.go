@@ -10,13 +10,14 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 const (
 	minPause   = 20 * time.Millisecond // after an error of the transport; doubles with each further error
-	maxPause   = time.Second
+	maxPause   = roster.DisputeTime / 3
 	drainTime  = 200 * time.Millisecond // a stopped node sends waiting messages for at most this time
 	greetTime  = 500 * time.Millisecond // a new process waits for at most this time for what its peers know of it
 	outageTime = 3 * time.Second        // a peer that cannot be reached for longer is named in the log
@@ -188,7 +189,7 @@ func (l *link) mustGreet() {
 func (l *link) needsGreeting() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	isOwed := l.owesGreeting || l.n.roster.isDisputed(l.to)
+	isOwed := l.owesGreeting || l.n.roster.IsDisputed(l.to)
 	if l.n.c.Transport != nil {
 		return isOwed
 	}
@@ -231,7 +232,7 @@ func (l *link) next() (p *packet, wait time.Duration) {
 	if !p.isRepeat {
 		// Numbers follow the time, because an agent without a disk restarts with incarnation 0.
 		l.number = max(l.number+1, int(time.Now().UnixNano()))
-		p.number, p.toRun = l.number, l.n.roster.runOf(l.to)
+		p.number, p.toRun = l.number, l.n.roster.RunOf(l.to)
 	}
 	p.text = l.encode(p)
 	return p, wait
@@ -258,7 +259,7 @@ func (l *link) fill() (p *packet, wait time.Duration) {
 		p.messages = append(p.messages, l.take(0))
 		size += m.Size() + maxNumbers
 	}
-	if l.n.roster.isOld(l.to) {
+	if l.n.roster.IsOld(l.to) {
 		l.n.dropAnswers(len(l.answers.waiting), "its client can be at a node of an earlier caulk: upgrade that node")
 		l.answers = queue[wire.Message]{}
 	}
@@ -275,14 +276,14 @@ func sharePacket(a, b wire.Message) bool {
 
 // encode returns the text of a packet, with the present stamps.
 func (l *link) encode(p *packet) []byte {
-	h, incarnation := l.n.ownLinkHead(), l.n.roster.incarnation()
+	h, incarnation := l.n.ownLinkHead(), l.n.roster.Incarnation()
 	h.Previous, h.IsRepeat, h.ToRun = l.previous, p.isRepeat, p.toRun
 	if len(p.messages) > 0 {
 		h.Addressee, incarnation = p.messages[0].Addressee, p.messages[0].Incarnation
 	}
 	head := wire.Head{From: l.n.c.Self, Incarnation: incarnation, Number: p.number, Link: h}
-	if !l.n.roster.isOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
-		head.Stamps = l.n.roster.tell(l.to)
+	if !l.n.roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
+		head.Stamps = l.n.roster.Tell(l.to)
 	}
 	return l.codec.Encode(head, slices.Concat(p.messages, p.answers)...)
 }

@@ -70,7 +70,7 @@ func (a *agent) batch() (worked bool, err error) {
 		}
 	}
 	n.vitals.begin()
-	if n.roster.isAccused.Load() { // before the commit, because the packet that has shown it can have caused a step
+	if n.roster.IsAccused.Load() { // before the commit, because the packet that has shown it can have caused a step
 		worked = true
 		if err := a.remedyLoss(); err != nil {
 			return true, err
@@ -91,7 +91,7 @@ func (a *agent) batch() (worked bool, err error) {
 
 func (a *agent) mayStep() bool {
 	n := a.n
-	return n.stopping.Err() == nil && !a.halted && !n.roster.isAccused.Load() && n.waitError() == nil
+	return n.stopping.Err() == nil && !a.halted && !n.roster.IsAccused.Load() && n.waitError() == nil
 }
 
 // answer answers the requests of a batch. An error means that their steps have no effect.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -11,41 +12,36 @@ import (
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
+	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // This file carries out what package continuity decides about a node that can have lost data.
 
-func traitsOf(sys *model.System, id model.ID) continuity.Agent {
-	limit, isLimited := sys.Budgets[model.Wipes]
-	_, hasStartValue := sys.Starts[id]
-	return continuity.Agent{
-		Persists: sys.Node(id).Persists(), MayBeWiped: slices.Contains(sys.Wipe, id) && (!isLimited || limit > 0),
-		IsIncarnated: sys.Node(id).Incarnated(), HasStartValue: hasStartValue,
-	}
-}
+type stamp = continuity.Stamp
 
 // proposeStamp gives the roster the stamp of a new run. It returns an error if the node refuses to start.
 func (n *Node) proposeStamp(start continuity.Start) (stamp, error) {
-	before, refusal := n.roster.own()
+	before, refusal := n.roster.Own()
 	start.Folder, start.Run = randomID(), randomID()
 	own := before.Begin(start)
-	switch traitsOf(&n.c.System, n.c.Self).RemedyAtStart(own, refusal) {
+	switch roster.TraitsOf(&n.c.System, n.c.Self).RemedyAtStart(own, refusal) {
 	case continuity.Refuse:
 		return own, n.lossError(own, refusal, 0)
 	case continuity.None:
 		refusal = stamp{}
 	}
-	n.roster.propose(own, refusal)
+	n.roster.Propose(own, refusal)
 	return own, nil
 }
 
 // logIncarnation says what Config.Incarnation does to a start.
 func (n *Node) logIncarnation() {
 	const advice = "give the flag for one start only: after a restore of the cluster, it would excuse an empty folder"
-	stored, _ := n.roster.own()
+	stored, _ := n.roster.Own()
 	switch given := n.c.Incarnation; {
 	case given > stored.Override:
 		n.log.Printf("--incarnation %d is used: peers that have not seen this number accept %s, whatever it has lost; %s", given, n.dataName(), advice)
@@ -99,14 +95,14 @@ const confirmTime = 5 * time.Second
 // without all peers looks the same.
 func (n *Node) warnIfUnconfirmed() {
 	timers.Sleep(n.stopping, confirmTime, nil)
-	if peers := n.roster.unconfirmedPeers(); len(peers) > 0 && n.stopping.Err() == nil {
+	if peers := n.roster.Unconfirmed(); len(peers) > 0 && n.stopping.Err() == nil {
 		n.log.Printf("warning: the agents %v have not confirmed the data of this node yet: if it was emptied or restored, the node can give wrong answers; see \"unconfirmed\" in its status", peers)
 	}
 }
 
 // hear is roster.hear, with its consequences for this node.
 func (n *Node) hear(peer model.ID, stamps []byte, h wire.LinkHead) (d continuity.Decision, isNews bool) {
-	d, isNews = n.roster.hear(peer, stamps)
+	d, isNews = n.roster.Hear(peer, stamps)
 	if d.IsStranger {
 		n.log.PrintOnce(nodelog.ThisNode, "agent %d is ignored: it and this node know each other with other folders, so one of them is of an earlier cluster, or has a wrong folder", peer)
 	}
@@ -118,7 +114,7 @@ func (n *Node) hear(peer model.ID, stamps []byte, h wire.LinkHead) (d continuity
 	}
 	n.checkLimit(model.Wipes)
 	n.checkLimit(model.Restarts)
-	if !d.IsAgreed || n.roster.isUnsaved.Load() {
+	if !d.IsAgreed || n.roster.IsUnsaved.Load() {
 		timers.Wake(n.inbox.wake)
 	}
 	return d, isNews
@@ -146,7 +142,7 @@ const waitPause = 100 * time.Millisecond
 
 // waitError returns an error while the node serves nothing, because it cannot tell whether an accuser is right.
 func (n *Node) waitError() error {
-	accusers := n.roster.accusers()
+	accusers := n.roster.Accusers()
 	if len(accusers) == 0 {
 		return nil
 	}
@@ -172,7 +168,7 @@ func (a *agent) awaitAccusers() {
 	}
 	n.log.Printf("warning: %v", err)
 	isRequest := func(e *event) bool { return e.step.Message == nil || e.step.Message.Ref == nil }
-	for err != nil && n.stopping.Err() == nil && !n.roster.isAccused.Load() {
+	for err != nil && n.stopping.Err() == nil && !n.roster.IsAccused.Load() {
 		e, ok := n.inbox.pop(false, isRequest)
 		switch {
 		case !ok:
@@ -193,16 +189,16 @@ func (a *agent) awaitAccusers() {
 func (a *agent) remedyLoss() error {
 	n := a.n
 	isUnseen := a.committed == 0 // nothing of this incarnation has left the node
-	c := n.roster.takeAccusation(isUnseen)
+	c := n.roster.TakeAccusation(isUnseen)
 	own, known, excuse := c.Own, c.Ours, c.Own.Excuse(c.Ours)
-	loss := n.describeLoss(own, known, c.peer)
-	switch c.remedy {
+	loss := n.describeLoss(own, known, c.Accuser)
+	switch c.Remedy {
 	case continuity.None, continuity.Wait:
 		return nil
 	case continuity.End:
-		return a.retire(stamp{}, n.lossError(own, known, c.peer))
+		return a.retire(stamp{}, n.lossError(own, known, c.Accuser))
 	case continuity.Refuse:
-		return a.retire(known, n.lossError(own, known, c.peer))
+		return a.retire(known, n.lossError(own, known, c.Accuser))
 	case continuity.Renumber:
 		n.log.Printf("a peer has seen incarnation %d of agent %d, so it goes on with incarnation %d", known.Incarnation, a.Agent, excuse)
 		if hasState := a.kept != nil && (!isUnseen || own.Resumed != continuity.Position{}); hasState {
@@ -228,24 +224,24 @@ func (a *agent) remedyLoss() error {
 		n.log.Printf("%s; it goes on as after a wipe, although the system allows no more of them", loss)
 	}
 	// Wipe and SetAside begin again without a state. That loses nothing: the node has stored none, or has just kept a copy.
-	if c.remedy != continuity.CarryOn {
+	if c.Remedy != continuity.CarryOn {
 		return a.beginAgain(store.Record{}, false, continuity.Start{Override: excuse})
 	}
 	n.loseQueues()
 	own.Override = excuse
-	n.roster.propose(own, stamp{})
+	n.roster.Propose(own, stamp{})
 	if err := a.saveRoster(); err != nil {
 		return err
 	}
-	n.roster.saved(own.Durable)
+	n.roster.Saved(own.Durable)
 	return nil
 }
 
 // retire returns the error with which the node ends. With a refusal, it also takes no part after its next start, while its peers are down.
 func (a *agent) retire(refusal stamp, err error) error {
-	own, _ := a.n.roster.own()
+	own, _ := a.n.roster.Own()
 	a.n.tracer.abandon(a.Agent, a.committed == 0)
-	a.n.roster.propose(own, refusal)
+	a.n.roster.Propose(own, refusal)
 	return cmp.Or(a.n.store.Save(a.stored()), err)
 }
 
@@ -263,10 +259,17 @@ func (a *agent) beginAgain(stored store.Record, found bool, start continuity.Sta
 	}
 	n.inbox.clear(a.Agent)
 	if a.isSealed {
-		n.roster.takeSeal()
+		n.roster.TakeSeal()
 		defer n.inbox.release() // after the write of begin
 	}
 	a.answer(ErrBusy) // the steps since the last commit are discarded
 	*a = *newAgent(n)
 	return a.begin(stored, found, start, false)
 }
+
+func positionOf(p tracelog.Point) continuity.Position {
+	return continuity.Position{Incarnation: p.Incarnation, Seq: p.Seq}
+}
+
+// randomID returns a positive number that a decoder accepts.
+func randomID() int { return 1 + rand.IntN(wire.MaxNumber) }

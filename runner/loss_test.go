@@ -223,7 +223,7 @@ func TestUnconfirmedPeersAreNamed(t *testing.T) {
 			}
 		}
 		expect(0)
-		late := r.nodes[1].Load().roster.tell(2)
+		late := r.nodes[1].Load().roster.Tell(2)
 		r.kill(1)
 		r.restart(2, 0)
 		r.nodes[2].Load().hear(1, late, wire.LinkHead{})
@@ -275,11 +275,11 @@ func TestAnOverrideIsRaised(t *testing.T) {
 				r.restart(3, 0)
 				r.expect(3, "k", "v")
 			}
-			own, _ := r.nodes[3].Load().roster.own()
+			own, _ := r.nodes[3].Load().roster.Own()
 			r.replace(3, disk, own.Override+1)
 			r.idle()
 			r.expect(3, "k", "v")
-			if now := r.nodes[3].Load().roster.incarnation(); now <= own.Incarnation {
+			if now := r.nodes[3].Load().roster.Incarnation(); now <= own.Incarnation {
 				r.t.Errorf("with disk %d, incarnation %d follows %d", i, now, own.Incarnation)
 			}
 		}
@@ -297,7 +297,7 @@ func TestADiscardedStepIsNotAcknowledged(t *testing.T) {
 		n, result := r.nodes[1].Load(), make(chan error)
 		go func() { result <- n.Send(r.t.Context(), "a") }()
 		synctest.Wait()
-		peer, _ := r.nodes[2].Load().roster.own()
+		peer, _ := r.nodes[2].Load().roster.Own()
 		n.hear(2, wire.AppendStamps(nil, peer, stamp{Folder: 1, Run: 1, Incarnation: 5}), wire.LinkHead{})
 		if err := <-result; !errors.Is(err, ErrBusy) {
 			r.t.Errorf("the request gives %v\n%s", err, &r.log)

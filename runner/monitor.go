@@ -56,7 +56,7 @@ func (m monitor) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	var e exposition
 	e.family("node_info", "The identity of the node.")
 	e.sample(1, label("algo", n.c.System.Name), label("agent", fmt.Sprint(n.c.Self)), label("cluster", n.c.Cluster))
-	e.single("incarnation", "Earlier starts of the agent.", float64(n.roster.incarnation()))
+	e.single("incarnation", "Earlier starts of the agent.", float64(n.roster.Incarnation()))
 	e.single("steps_total", "Steps that are committed.", float64(n.vitals.steps.Load()))
 	e.single("commits_total", "Writes of the persistent state.", float64(n.vitals.commits.Load()))
 	e.single("commit_seconds_total", "Time of these writes.", time.Duration(n.vitals.saving.Load()).Seconds())
@@ -64,8 +64,8 @@ func (m monitor) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	e.single("dropped_messages_total", "Messages to this agent that were dropped.", float64(n.vitals.dropped.Load()))
 	e.single("dropped_answers_total", "Messages to clients that were dropped.", float64(n.vitals.droppedAnswers.Load()))
 	n.unchecked.expose(&e)
-	e.single("unconfirmed_peers", "Peers that have not accepted the data of this node since its start.", float64(len(n.roster.unconfirmedPeers())))
-	e.single("accusing_peers", "Peers that know this node with other data, so that it serves nothing.", float64(len(n.roster.accusers())))
+	e.single("unconfirmed_peers", "Peers that have not accepted the data of this node since its start.", float64(len(n.roster.Unconfirmed())))
+	e.single("accusing_peers", "Peers that know this node with other data, so that it serves nothing.", float64(len(n.roster.Accusers())))
 	e.single("waiting_requests", "Requests of clients that wait for the agent.", float64(len(m.api.admission.requests)))
 	m.api.stats.expose(&e)
 	perPeer := func(name, help string, value func(PeerStatus) float64) {

@@ -154,7 +154,7 @@ func newPeerPort(n *Node) *port.Port {
 			p.Refuse(r.RemoteAddr, "a packet", err.Error())
 			http.Error(w, err.Error(), http.StatusBadRequest)
 		default:
-			stamps := n.ownLinkHead().Append(n.roster.tell(from))
+			stamps := n.ownLinkHead().Append(n.roster.Tell(from))
 			_, _ = w.Write(append([]byte(stampsPrefix), stamps...)) // after an error, the sender repeats the packet
 		}
 	})

@@ -117,7 +117,7 @@ func TestAnotherServerAtTheAddress(t *testing.T) {
 		c.System.Wipe, c.Peers = nil, map[model.ID]string{2: other.Listener.Addr().String()}
 	})
 	<-s.linkTo(2).greeted
-	if _, err := s.Status(t.Context()); err != nil || s.roster.isAccused.Load() {
+	if _, err := s.Status(t.Context()); err != nil || s.roster.IsAccused.Load() {
 		t.Errorf("the node takes it for a peer, and its status gives %v", err)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -221,7 +222,7 @@ func (r *rack) expectWaiting(id, accuser model.ID) {
 	r.t.Helper()
 	n, name := r.nodes[id].Load(), fmt.Sprintf("agent %d knows this node with another folder", accuser)
 	for range 30 {
-		timers.Sleep(r.t.Context(), disputeTime/4, nil)
+		timers.Sleep(r.t.Context(), roster.DisputeTime/4, nil)
 		err := n.request(r.t.Context(), tracelog.Step{Move: tracelog.Act})
 		if !errors.Is(err, ErrBusy) || !strings.Contains(err.Error(), name) {
 			r.t.Fatalf("a request to node %d gives %v\n%s", id, err, &r.log)

@@ -31,6 +31,7 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/port"
+	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
@@ -143,7 +144,7 @@ type Node struct {
 	receiving sync.RWMutex // is read-locked while a packet is received
 
 	agent     *agent // used only by the loop
-	roster    *roster
+	roster    *roster.Roster
 	vitals    vitals
 	unchecked reports
 
@@ -193,7 +194,7 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 		return nil, err
 	}
 	n.codec = wire.NewCodec(wire.PacketIdentity(n.machine, n.c.Cluster, c.Self))
-	n.roster = newRoster(&n.c)
+	n.roster = roster.New(&n.c.System, n.c.Self)
 	n.began, n.tick = int(time.Now().UnixNano()), c.durations().TickOf(n.node)
 	for _, id := range c.System.Population() {
 		if id != c.Self {

@@ -76,9 +76,9 @@ func (n *Node) meaningOfBodies() string {
 // restoreQueues takes the seal that belongs to a record. It reports whether the queues are now as the last run has left them.
 func (n *Node) restoreQueues(stored store.Record) (isComplete bool) {
 	var s queueSeal
-	before, _ := n.roster.own()
+	before, _ := n.roster.Own()
 	isExcused := n.c.Incarnation > before.Override // the record can be an old copy
-	if json.Unmarshal(n.roster.takeSeal(), &s) != nil || s.Incarnation != stored.Incarnation || isExcused {
+	if json.Unmarshal(n.roster.TakeSeal(), &s) != nil || s.Incarnation != stored.Incarnation || isExcused {
 		return false
 	}
 	isComplete = true
@@ -110,7 +110,7 @@ func (a *agent) proposeSeal() {
 	if err != nil {
 		panic(err) // impossible: only strings and numbers
 	}
-	n.roster.proposeSeal(text)
+	n.roster.ProposeSeal(text)
 	a.isSealed = true
 }
 
@@ -133,7 +133,7 @@ func (a *agent) reviewSeal() (written func()) {
 		a.busyAt = time.Now()
 		if a.isSealed {
 			a.isSealed = false
-			n.roster.proposeSeal(nil)
+			n.roster.ProposeSeal(nil)
 			return n.inbox.release
 		}
 	case !a.isSealed && a.Seq == a.committed && time.Since(a.busyAt) >= quietTime: // a kill could roll back a step that has taken a message

@@ -9,9 +9,8 @@ import (
 	"testing/synctest"
 
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/runner/internal/continuity"
+	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/timers"
-	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // tally counts its messages on disk. It greets the others when it starts, so that they hear its stamp.
@@ -174,7 +173,7 @@ func TestNodesWaitUntilAStrangerHasGone(t *testing.T) {
 		r.expectWaiting(1, 3)
 		r.expectWaiting(2, 3)
 		r.kill(3)
-		timers.Sleep(r.t.Context(), disputeTime+waitPause, nil)
+		timers.Sleep(r.t.Context(), roster.DisputeTime+waitPause, nil)
 		r.mustCount(1)
 		r.restart(2, 0)
 		r.replace(3, memory{}, 0)
@@ -345,17 +344,4 @@ func TestEachUseOfAnOverrideIsLogged(t *testing.T) {
 			r.t.Errorf("the log is\n%s", log)
 		}
 	})
-}
-
-// Release v0.1.4 writes no counts of wipes.
-func TestARosterWithoutWipesKeepsItsRefusal(t *testing.T) {
-	c := &Config{System: tallies(2, model.Of(tally{})), Self: 1}
-	r := newRoster(c)
-	if err := r.load(wire.WithChecksum(wire.AppendNumbers(nil, 1, 2, 7, 0, 0, 8, 3, 2, 1, 3, 5, 11, 0, 0, 12, 0, 0, 0, 0, 1, 21, 0, 0, 22, 0, 0, 0, 0, 1))); err != nil {
-		t.Fatal(err)
-	}
-	own, refusal := r.own()
-	if own.Run != 12 || r.stamps[1].Folder != 21 || refusal.Durable.Seq != 5 || traitsOf(&c.System, 1).RemedyAtStart(own, refusal) != continuity.Refuse {
-		t.Errorf("the stamps are %+v, and the refusal is %+v", r.stamps, refusal)
-	}
 }

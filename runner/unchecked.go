@@ -114,7 +114,7 @@ func (n *Node) uncheckedFault(b model.Budget, what string) {
 		agents[id] = true
 	}
 	list := strings.ReplaceAll(strings.Trim(fmt.Sprint(slices.Sorted(maps.Keys(agents))), "[]"), " ", ",")
-	n.exceed(b, fmt.Sprintf("agent %d %s", n.c.Self, what), fmt.Sprintf("--%s %s --max-%s %d", flag, list, b, max(1, n.roster.count(b))))
+	n.exceed(b, fmt.Sprintf("agent %d %s", n.c.Self, what), fmt.Sprintf("--%s %s --max-%s %d", flag, list, b, max(1, n.roster.Count(b))))
 }
 
 // checkLimit reports whether the wipes or restarts of all agents are within the limit of the system.
@@ -124,7 +124,7 @@ func (n *Node) checkLimit(b model.Budget) (isAllowed bool) {
 	if !isLimited || !slices.Contains(allowed, n.c.Self) {
 		return true
 	}
-	count := n.roster.count(b)
+	count := n.roster.Count(b)
 	if count > limit {
 		n.uncheckedFault(b, fmt.Sprintf("knows of %d %s, more than the limit of %d", count, b, limit))
 	}
