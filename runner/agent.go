@@ -83,9 +83,10 @@ func (a *agent) begin(stored store.Record, found bool, start continuity.Start, h
 	}
 	endsRefusal := refusal != stamp{} && own.Override > refusal.Override
 	if restarts && (endsRefusal || own.Incarnation > stored.Incarnation+1) {
-		n.uncheckedFault(model.Wipes, "can have lost data, and goes on with an old state")
+		n.reports.AddFault(model.Wipes, "can have lost data, and goes on with an old state")
 	}
-	n.checkStart(step.Move)
+	n.reports.CheckStart(step.Move)
+	n.checkInjected()
 	if step.Move != tracelog.Begin && !hasQueues {
 		n.loseQueues()
 	}
@@ -334,7 +335,7 @@ func (n *Node) deliver(m wire.Message) {
 	case m.To == n.c.Self:
 		if dropped := n.inbox.loopBack(n.delivery(m.To, new(m.Ref(m.To)), m.Body)); dropped > 0 {
 			n.vitals.dropped.Add(int64(dropped))
-			n.logDrop("messages from agent %d are dropped: too many wait for this node", m.To)
+			n.reports.LogDrop("messages from agent %d are dropped: too many wait for this node", m.To)
 		}
 	case n.c.System.Has(m.To) == nil:
 		n.linkTo(m.To).deliver(m)

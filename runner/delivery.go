@@ -6,6 +6,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/reports"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
@@ -25,9 +26,9 @@ func (n *Node) ownLinkHead() wire.LinkHead {
 
 // meet takes what a peer says about itself, in a packet or a response.
 func (n *Node) meet(peer model.ID, h wire.LinkHead) {
-	n.leaveModel(driftFault, unchecked.Drift(&n.c.System, unchecked.Clock{Agent: n.c.Self, Tick: n.tick}, unchecked.Clock{Agent: peer, Tick: h.Tick}))
+	n.reports.Add(reports.Drift, unchecked.Drift(&n.c.System, unchecked.Clock{Agent: n.c.Self, Tick: n.tick}, unchecked.Clock{Agent: peer, Tick: h.Tick}))
 	if isClockBehind := n.births.learn(peer, h.Births); isClockBehind {
-		n.checkLoss("the clock was set back since an earlier start, so the peers have dropped messages")
+		n.reports.CheckLoss("the clock was set back since an earlier start, so the peers have dropped messages")
 	}
 }
 
@@ -59,16 +60,16 @@ func (n *Node) enqueue(head wire.Head, events ...event) bool {
 	r := n.inbox.receive(h, events...)
 	n.vitals.dropped.Add(int64(r.dropped))
 	if r.hasGap {
-		n.logDrop("messages from agent %d have not arrived before later ones", h.From)
+		n.reports.LogDrop("messages from agent %d have not arrived before later ones", h.From)
 	}
 	switch {
 	case r.dropped == 0:
 	case r.isDoubtful:
-		n.logDrop("messages from agent %d are dropped: this node can have received them before its restart", h.From)
+		n.reports.LogDrop("messages from agent %d are dropped: this node can have received them before its restart", h.From)
 	case r.isNew:
-		n.logDrop("messages from agent %d are dropped: too many wait for this node", h.From)
+		n.reports.LogDrop("messages from agent %d are dropped: too many wait for this node", h.From)
 	default:
-		n.logDrop("messages from agent %d are dropped: a later packet has overtaken them", h.From)
+		n.reports.LogDrop("messages from agent %d are dropped: a later packet has overtaken them", h.From)
 	}
 	// With HTTP, the response tells the sender of this run.
 	isMisaddressed := r.isDoubtful || n.c.System.Network == model.TCP && !h.isToThisRun

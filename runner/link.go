@@ -73,7 +73,7 @@ func (l *link) deliver(m wire.Message) {
 	}
 	if dropped := l.trim(); dropped > 0 {
 		l.dropped += dropped
-		l.n.logDrop("messages to agent %d are dropped: too many wait for it", l.to)
+		l.n.reports.LogDrop("messages to agent %d are dropped: too many wait for it", l.to)
 	}
 }
 

@@ -112,8 +112,8 @@ func (n *Node) hear(peer model.ID, stamps []byte, h wire.LinkHead) (d continuity
 	if d.Delivers {
 		n.meet(peer, h)
 	}
-	n.checkLimit(model.Wipes)
-	n.checkLimit(model.Restarts)
+	n.reports.CheckLimit(model.Wipes)
+	n.reports.CheckLimit(model.Restarts)
 	if !d.IsAgreed || n.roster.IsUnsaved.Load() {
 		timers.Wake(n.inbox.wake)
 	}
@@ -217,8 +217,8 @@ func (a *agent) remedyLoss() error {
 	}
 	switch {
 	case !c.Self.MayBeWiped:
-		n.uncheckedFault(model.Wipes, "has lost its state")
-	case n.checkLimit(model.Wipes):
+		n.reports.AddFault(model.Wipes, "has lost its state")
+	case n.reports.CheckLimit(model.Wipes):
 		n.log.Printf("%s; the system allows that, so it goes on as after a wipe", loss)
 	default:
 		n.log.Printf("%s; it goes on as after a wipe, although the system allows no more of them", loss)

@@ -476,7 +476,7 @@ func TestUncheckedFaultsAreReported(t *testing.T) {
 				}
 				status, _ = n.Status(t.Context())
 				metrics = exposition{}
-				n.unchecked.expose(&metrics)
+				n.exposeReports(&metrics)
 				n.Kill()
 				<-n.Ended()
 			}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/runner/internal/port"
+	"github.com/caulk-go/caulk/runner/internal/reports"
 )
 
 // vitals is what the loop publishes, so that a supervisor gets an answer also if the loop is stuck.
@@ -63,7 +64,7 @@ func (m monitor) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	e.single("state_bytes", "Size of the agent's state.", float64(n.vitals.stateBytes.Load()))
 	e.single("dropped_messages_total", "Messages to this agent that were dropped.", float64(n.vitals.dropped.Load()))
 	e.single("dropped_answers_total", "Messages to clients that were dropped.", float64(n.vitals.droppedAnswers.Load()))
-	n.unchecked.expose(&e)
+	n.exposeReports(&e)
 	e.single("unconfirmed_peers", "Peers that have not accepted the data of this node since its start.", float64(len(n.roster.Unconfirmed())))
 	e.single("accusing_peers", "Peers that know this node with other data, so that it serves nothing.", float64(len(n.roster.Accusers())))
 	e.single("waiting_requests", "Requests of clients that wait for the agent.", float64(len(m.api.admission.requests)))
@@ -140,4 +141,11 @@ func oneIf(yes bool) float64 {
 		return 1
 	}
 	return 0
+}
+
+func (n *Node) exposeReports(e *exposition) {
+	e.family("unchecked", "Whether a fault has happened that the checked system does not allow.")
+	for _, f := range reports.Faults() {
+		e.sample(oneIf(n.reports.Has(f)), label("fault", string(f)))
+	}
 }

@@ -59,7 +59,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	address, known := p.n.c.Peers[to]
 	switch {
 	case !known:
-		p.n.logDrop("the address of agent %d is unknown: messages to it are lost", to)
+		p.n.reports.LogDrop("the address of agent %d is unknown: messages to it are lost", to)
 		return errLost
 	case len(packet) <= port.MaxPacket:
 		err := p.post(ctx, to, address, packet)
@@ -72,7 +72,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	err := p.postPieces(ctx, to, address, packet)
 	if errors.Is(err, errRejected) { // to repeat it would hold up the smaller ones for ever
 		p.n.log.PrintOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", port.MaxPacket, to)
-		p.n.checkLoss("messages were lost")
+		p.n.reports.CheckLoss("messages were lost")
 		return errLost
 	}
 	return err

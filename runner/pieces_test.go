@@ -10,6 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/port"
+	"github.com/caulk-go/caulk/runner/internal/reports"
 	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
@@ -55,7 +56,7 @@ func (l *slowLink) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func TestPiecesOnASlowLink(t *testing.T) {
 	var link slowLink
-	p := peers{&Node{c: Config{Peers: map[model.ID]string{2: "localhost"}}, roster: roster.New(new(tills(t)), 1)}, map[model.ID]*http.Client{2: {Transport: &link}}}
+	p := peers{&Node{c: Config{Peers: map[model.ID]string{2: "localhost"}}, reports: &reports.Reports{System: new(tills(t))}, roster: roster.New(new(tills(t)), 1)}, map[model.ID]*http.Client{2: {Transport: &link}}}
 	if err := p.Send(t.Context(), 2, make([]byte, 3*wire.PieceSize)); err != nil || link.carried != 3 {
 		t.Errorf("%d pieces are sent, with %v", link.carried, err)
 	}

@@ -31,6 +31,7 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/port"
+	"github.com/caulk-go/caulk/runner/internal/reports"
 	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
@@ -143,10 +144,10 @@ type Node struct {
 
 	receiving sync.RWMutex // is read-locked while a packet is received
 
-	agent     *agent // used only by the loop
-	roster    *roster.Roster
-	vitals    vitals
-	unchecked reports
+	agent   *agent // used only by the loop
+	roster  *roster.Roster
+	vitals  vitals
+	reports *reports.Reports
 
 	formatting sync.Mutex // one state at a time, because its text needs several times its memory
 
@@ -195,6 +196,7 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 	}
 	n.codec = wire.NewCodec(wire.PacketIdentity(n.machine, n.c.Cluster, c.Self))
 	n.roster = roster.New(&n.c.System, n.c.Self)
+	n.reports = &reports.Reports{System: &n.c.System, Self: c.Self, Explore: c.Explore, Count: n.roster.Count, Log: n.log}
 	n.began, n.tick = int(time.Now().UnixNano()), c.durations().TickOf(n.node)
 	for _, id := range c.System.Population() {
 		if id != c.Self {

@@ -114,7 +114,7 @@ func (a *agent) status() *Status {
 		Algo: n.c.System.Name, Agent: n.c.Self, Cluster: n.c.Cluster, Incarnation: a.Incarnation, Steps: a.Seq,
 		Label: a.shown.label, Commits: int(n.vitals.commits.Load()),
 		Dropped: int(n.vitals.dropped.Load()), Peers: []PeerStatus{},
-		DroppedAnswers: int(n.vitals.droppedAnswers.Load()), Unchecked: n.unchecked.list(), Unconfirmed: n.roster.Unconfirmed(),
+		DroppedAnswers: int(n.vitals.droppedAnswers.Load()), Unchecked: n.reports.List(), Unconfirmed: n.roster.Unconfirmed(),
 		Accusers: n.roster.Accusers(),
 	}
 	for _, l := range n.links {
