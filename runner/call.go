@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/clientapi"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -24,7 +24,7 @@ var (
 	ErrDisabled = errors.New("is not possible now")                            // of Input
 
 	errNumberUsed = fmt.Errorf("%w, with this number or a higher one: give each request a higher number than the last, or use another client ID", ErrReplaced)
-	errClient     = badRequest{fmt.Errorf("set both the client, 1 to %d, and the number of the request, at least 1, or neither", maxClients-1)}
+	errClient     = fmt.Errorf("set both the client, 1 to %d, and the number of the request, at least 1, or neither", maxClients-1)
 )
 
 // Call sends the agent a message from a new client, and returns the first message that the agent
@@ -156,9 +156,6 @@ func (n *Node) request(ctx context.Context, step tracelog.Step) error {
 	return err
 }
 
-// latestKey is the key of a context's value for event.latest.
-type latestKey struct{}
-
 // submit passes a client's step to the loop, which calls durable after it, and waits for a result. It returns an error
 // if the step is refused, or the node or the context ends first.
 func submit[T any](ctx context.Context, n *Node, step tracelog.Step, durable func(), result <-chan T) (v T, err error) {
@@ -171,7 +168,7 @@ func submit[T any](ctx context.Context, n *Node, step tracelog.Step, durable fun
 		durable()
 	}}
 	if !n.node.CanRefuse() { // otherwise a long wait is no sign of load
-		e.latest, _ = ctx.Value(latestKey{}).(time.Time)
+		e.latest = clientapi.Latest(ctx)
 	}
 	if !n.inbox.request(e) {
 		return v, ErrBusy

@@ -225,7 +225,7 @@ func TestARepeatedAnswerAnswersNoOther(t *testing.T) {
 func TestOverloadIsRefused(t *testing.T) {
 	inRack(t, relays(), func(r *rack) {
 		n := r.nodes[1].Load()
-		routes, statuses := newClientAPI(n).routes(), make(chan int)
+		routes, statuses := newClientAPI(n).Routes(), make(chan int)
 		for range 50 {
 			go func() {
 				answer := httptest.NewRecorder()

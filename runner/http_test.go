@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/caulk-go/caulk/runner/internal/clientapi"
 )
 
 // Invalid requests are rejected, and nothing is stored.
@@ -38,4 +40,17 @@ func TestBodies(t *testing.T) {
 		t.Errorf("a get without a key is answered by %d", status)
 	}
 	s.shows("Total: 1,")
+}
+
+func TestMaxState(t *testing.T) {
+	s := newShop(t, func(c *Config) { c.MaxState = 1 })
+	s.shows("Total: 0,")
+	for range 2 {
+		if status, answer := s.ask("POST", "/propose", map[string]any{"value": strings.Repeat("x", clientapi.SmallRequest)}); status != http.StatusInsufficientStorage {
+			t.Errorf("a large request is answered by %d %v", status, answer)
+		}
+	}
+	if status := s.dropIn(); status != http.StatusOK || s.logged("--max-state") != 1 {
+		t.Errorf("a small request is answered by %d, and the limit is logged %d times", status, s.logged("--max-state"))
+	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/clientapi"
 	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
@@ -467,7 +468,7 @@ func TestUncheckedFaultsAreReported(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var log lines
 			var status *Status
-			var metrics exposition
+			var metrics clientapi.Exposition
 			c.Self, c.Storage, c.Explore, c.Log = 1, new(memory), "explore it", log.add
 			for range 3 {
 				n, err := Start(c)
@@ -475,7 +476,7 @@ func TestUncheckedFaultsAreReported(t *testing.T) {
 					t.Fatal(err)
 				}
 				status, _ = n.Status(t.Context())
-				metrics = exposition{}
+				metrics = clientapi.Exposition{}
 				n.exposeReports(&metrics)
 				n.Kill()
 				<-n.Ended()
@@ -484,8 +485,8 @@ func TestUncheckedFaultsAreReported(t *testing.T) {
 			says := func(text string) bool {
 				return strings.HasSuffix(text, "check it with explore it "+want) == (want != "")
 			}
-			if len(status.Unchecked) != count || !says(strings.Join(status.Unchecked, "")) || !says(log.String()) || strings.Count(string(metrics.text), "} 1") != count {
-				t.Errorf("for %q, the status has %q, the log %q, and the metrics %s", want, status.Unchecked, &log, metrics.text)
+			if len(status.Unchecked) != count || !says(strings.Join(status.Unchecked, "")) || !says(log.String()) || strings.Count(string(metrics.Text), "} 1") != count {
+				t.Errorf("for %q, the status has %q, the log %q, and the metrics %s", want, status.Unchecked, &log, metrics.Text)
 			}
 		})
 	}

@@ -229,7 +229,7 @@ func (r *rack) expectWaiting(id, accuser model.ID) {
 		}
 	}
 	s, err := n.Status(r.t.Context())
-	isReady := (&readiness{n: n}).probe() == nil
+	isReady := n.probe(r.t.Context()) == nil
 	if err != nil || !slices.Equal(s.Accusers, []model.ID{accuser}) || isReady || !strings.Contains(r.log.String(), name) {
 		r.t.Errorf("node %d has the status %+v, %v, and is ready: %t\n%s", id, s, err, isReady, &r.log)
 	}

@@ -55,7 +55,7 @@ func TestAnOperatorSeesAStall(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var w wires
-		routes := newClientAPI(w.start(t, paxoslog.Algorithms()[0], 1, false)).routes()
+		routes := newClientAPI(w.start(t, paxoslog.Algorithms()[0], 1, false)).Routes()
 		expect := func(path string, status int, lines ...string) {
 			t.Helper()
 			answer := httptest.NewRecorder()
@@ -128,7 +128,7 @@ func TestARefusedVoteRestartsNoTimer(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := new(wires).start(t, raft.Algorithms()[0], 1, false)
-		if err := (&readiness{n: n}).probe(); err != nil {
+		if err := n.probe(t.Context()); err != nil {
 			t.Errorf("an agent that is no store is not ready: %v", err)
 		}
 		var body raft.Body = raft.AppendEntries{Term: 1, Entries: []raft.Entry{{Term: 1}}}

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/clientapi"
 	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 )
@@ -304,7 +305,7 @@ func TestWipesBeyondTheLimitAreReported(t *testing.T) {
 		inRack(t, sys, func(r *rack) {
 			r.idle()
 			for i, id := range []model.ID{2, 3, 2} {
-				r.replace(id, memory{}, 10*(i+1)*int(oneIf(hasFlag)))
+				r.replace(id, memory{}, 10*(i+1)*int(clientapi.OneIf(hasFlag)))
 				r.idle()
 				r.restart(1, 0) // so that all talk
 				r.restart(5-id, 0)

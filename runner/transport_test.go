@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -252,5 +253,18 @@ func TestConfigsThatMakeNoSense(t *testing.T) {
 		if _, err := l.Accept(); err == nil {
 			t.Error("the listener is open after a refusal")
 		}
+	}
+}
+
+func TestLargeRequestsFillTheInbox(t *testing.T) {
+	sys := tills(t)
+	queue := newInbox(&sys)
+	large := event{step: tracelog.Step{Value: new(strings.Repeat(" ", port.MaxBody))}}
+	queued := 0
+	for queue.request(large) {
+		queued++
+	}
+	if queued != maxWaitingBytes/port.MaxBody+1 {
+		t.Errorf("%d large requests are queued", queued)
 	}
 }

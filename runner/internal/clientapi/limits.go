@@ -1,4 +1,4 @@
-package runner
+package clientapi
 
 import (
 	"context"
@@ -10,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/timers"
 )
 
-// The limits of the ports. docs/running/operating.md states the main ones.
+// The limits of requests. docs/running/operating.md states the main ones.
 const (
 	maxUnanswered = 300 // requests of clients; the other connections remain for a supervisor
 
@@ -21,9 +21,9 @@ const (
 	// maxReadingBytes limits the answers that are being prepared. With more, all would be late, and delay small puts.
 	maxReadingBytes = 8 << 20
 
-	// A request up to smallRequest is served whatever the size of the state, so that clients can
+	// A request up to SmallRequest is served whatever the size of the state, so that clients can
 	// read, and replace large values.
-	smallRequest = 1 << 10
+	SmallRequest = 1 << 10
 
 	maxStatuses = 16 // concurrent answers to /status, each of which has a copy of the state
 	maxProbes   = 16 // requests that wait for /readyz
@@ -37,7 +37,7 @@ type admission struct {
 	maxState   int64 // 0: no limit
 	stateBytes *atomic.Int64
 	requests   port.Slots
-	large      *allowance // for the requests above smallRequest
+	large      *allowance // for the requests above SmallRequest
 
 	reading    *allowance
 	answerSize atomic.Int64 // the recent maximum, which a get is expected to need
@@ -52,12 +52,12 @@ func newAdmission(maxState int64, stateBytes *atomic.Int64) *admission {
 
 // enter returns an error, or counts a request of a size until leave is called.
 func (a *admission) enter(size int64, isGet bool) (leave func(), err error) {
-	isLarge := size > smallRequest
+	isLarge := size > SmallRequest
 	if isLarge && !isGet && a.maxState > 0 && a.stateBytes.Load() > a.maxState {
-		return nil, fmt.Errorf("%w for a request of more than %d bytes: it is above the %d bytes of --max-state", errFull, smallRequest, a.maxState)
+		return nil, fmt.Errorf("%w for a request of more than %d bytes: it is above the %d bytes of --max-state", errFull, SmallRequest, a.maxState)
 	}
 	if !a.requests.TryTake() {
-		return nil, ErrBusy
+		return nil, port.ErrBusy
 	}
 	room := a.large
 	if isGet && !isLarge {
@@ -65,7 +65,7 @@ func (a *admission) enter(size int64, isGet bool) (leave func(), err error) {
 	}
 	if !room.reserve(size) {
 		a.requests.Release()
-		return nil, ErrBusy
+		return nil, port.ErrBusy
 	}
 	return func() {
 		a.requests.Release()
@@ -90,7 +90,7 @@ func newAllowance(limit int64) *allowance {
 
 // reserve waits for room, at most for port.AnswerTimeout, and reports whether it has got it. A size above the limit needs all room.
 func (a *allowance) reserve(size int64) bool {
-	if size <= smallRequest {
+	if size <= SmallRequest {
 		return true
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), port.AnswerTimeout)
@@ -111,7 +111,7 @@ func (a *allowance) reserve(size int64) bool {
 }
 
 func (a *allowance) release(size int64) {
-	if size > smallRequest {
+	if size > SmallRequest {
 		a.bytes.Add(-size)
 		timers.Wake(a.left)
 	}

@@ -1,4 +1,4 @@
-package runner
+package clientapi
 
 import (
 	"context"
@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/runner/internal/port"
-	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 func TestAdmission(t *testing.T) { synctest.Test(t, testAdmission) }
@@ -32,17 +31,17 @@ func testAdmission(t *testing.T) {
 		}
 	}
 	enter(2, port.MaxBody, nil)
-	enter(1, smallRequest+1, ErrBusy)
+	enter(1, SmallRequest+1, port.ErrBusy)
 	time.AfterFunc(port.AnswerTimeout/2, leaves[0])
 	enter(1, port.MaxBody, nil)
 	enter(maxUnanswered-2, 0, nil)
-	enter(1, 0, ErrBusy)
+	enter(1, 0, port.ErrBusy)
 	leaves[1]()
 	a.stateBytes.Store(101)
-	enter(1, smallRequest+1, errFull)
-	enter(1, smallRequest, nil)
+	enter(1, SmallRequest+1, errFull)
+	enter(1, SmallRequest, nil)
 
-	a = newAdmission(Config{}.MaxState, new(atomic.Int64))
+	a = newAdmission(0, new(atomic.Int64))
 	a.stateBytes.Store(1 << 40)
 	enter(1, port.MaxBody, nil)
 
@@ -51,7 +50,7 @@ func testAdmission(t *testing.T) {
 	a.answered(port.MaxBody)
 	isGet = true
 	enter(maxReadingBytes/port.MaxBody, 5, nil)
-	enter(1, 5, ErrBusy)
+	enter(1, 5, port.ErrBusy)
 	enter(1, port.MaxHeader, nil)
 	isGet = false
 	enter(1, 5, nil)
@@ -61,34 +60,11 @@ func testAdmission(t *testing.T) {
 func TestAbandonedRequests(t *testing.T) {
 	gone, hangUp := context.WithCancel(t.Context())
 	hangUp()
-	api := clientAPI{admission: newAdmission(0, new(atomic.Int64))}
-	for size, want := range map[int]error{smallRequest: context.Canceled, port.MaxBody: nil} {
+	api := API{admission: newAdmission(0, new(atomic.Int64))}
+	for size, want := range map[int]error{SmallRequest: context.Canceled, port.MaxBody: nil} {
 		r := httptest.NewRequestWithContext(gone, "POST", "/put", strings.NewReader(strings.Repeat(" ", size)))
 		if _, err := api.await(r, func(r *http.Request) (any, error) { return nil, r.Context().Err() }); !errors.Is(err, want) {
 			t.Errorf("the wait for a request of %d bytes ends with %v", size, err)
 		}
-	}
-	sys := tills(t)
-	queue := newInbox(&sys)
-	large := event{step: tracelog.Step{Value: new(strings.Repeat(" ", port.MaxBody))}}
-	queued := 0
-	for queue.request(large) {
-		queued++
-	}
-	if queued != maxWaitingBytes/port.MaxBody+1 {
-		t.Errorf("%d large requests are queued", queued)
-	}
-}
-
-func TestMaxState(t *testing.T) {
-	s := newShop(t, func(c *Config) { c.MaxState = 1 })
-	s.shows("Total: 0,")
-	for range 2 {
-		if status, answer := s.ask("POST", "/propose", map[string]any{"value": strings.Repeat("x", smallRequest)}); status != http.StatusInsufficientStorage {
-			t.Errorf("a large request is answered by %d %v", status, answer)
-		}
-	}
-	if status := s.dropIn(); status != http.StatusOK || s.logged("--max-state") != 1 {
-		t.Errorf("a small request is answered by %d, and the limit is logged %d times", status, s.logged("--max-state"))
 	}
 }
