@@ -195,31 +195,6 @@ func TestSenderChecksReceiver(t *testing.T) {
 	}
 }
 
-// After a renewal, the next packet takes a new connection, and the link sees no error.
-func TestRenewalLosesNoPacket(t *testing.T) {
-	a := authority.New()
-	receiver := newShop(t, func(c *Config) { c.Self, c.TLS = 2, certified(t, a, 2) })
-	sender := openShop(t, func(c *Config) { c.TLS, c.Peers = certified(t, a, 1), map[model.ID]string{2: receiver.at} })
-	defer func() { _ = errors.Join(sender.c.Listener.Close(), sender.c.Clients.Close(), sender.store.Close()) }()
-	defer sender.tracer.close()
-	transport := newPeers(sender.Node)
-	defer transport.close()
-	for seq := 1; seq <= 3; seq++ {
-		if err := transport.Send(t.Context(), 2, receiver.coin(1, seq, 1)); err != nil {
-			t.Fatal(err)
-		}
-		next := certified(t, a, 1)
-		if err := errors.Join(os.Rename(next.Cert, sender.c.TLS.Cert), os.Rename(next.Key, sender.c.TLS.Key)); err != nil {
-			t.Fatal(err)
-		}
-		until(t, "the files are read", func() bool {
-			renewed, _ := sender.credentials.Poll()
-			return renewed
-		})
-	}
-	receiver.shows("Total: 3,")
-}
-
 func TestNameInData(t *testing.T) {
 	data := t.TempDir()
 	for i, c := range []struct{ name, former, format, says string }{
@@ -258,6 +233,29 @@ func TestNameInData(t *testing.T) {
 			t.Errorf("start %d: the record is %.200q: %v", i, record, err)
 		}
 	}
+}
+
+// After a renewal, the next packet takes a new connection, and the link sees no error.
+func TestRenewalLosesNoPacket(t *testing.T) {
+	a := authority.New()
+	receiver := newShop(t, func(c *Config) { c.Self, c.TLS = 2, certified(t, a, 2) })
+	sender := openShop(t, func(c *Config) { c.TLS, c.Peers = certified(t, a, 1), map[model.ID]string{2: receiver.at} })
+	defer func() { _ = errors.Join(sender.c.Listener.Close(), sender.c.Clients.Close(), sender.store.Close()) }()
+	defer sender.tracer.close()
+	for seq := 1; seq <= 3; seq++ {
+		if err := sender.links.Transport.Send(t.Context(), 2, receiver.coin(1, seq, 1)); err != nil {
+			t.Fatal(err)
+		}
+		next := certified(t, a, 1)
+		if err := errors.Join(os.Rename(next.Cert, sender.c.TLS.Cert), os.Rename(next.Key, sender.c.TLS.Key)); err != nil {
+			t.Fatal(err)
+		}
+		until(t, "the files are read", func() bool {
+			renewed, _ := sender.credentials.Poll()
+			return renewed
+		})
+	}
+	receiver.shows("Total: 3,")
 }
 
 func TestAllowHosts(t *testing.T) {

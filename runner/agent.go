@@ -15,6 +15,7 @@ import (
 	"github.com/caulk-go/caulk/internal/values/patch"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
+	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
@@ -35,11 +36,9 @@ type agent struct {
 	halted         bool
 	shown          shownState
 
-	runs     *runs     // as the node knew them before the current step
-	timeouts int       // of this incarnation
-	isFresh  bool      // the agent has only begun, without a value
-	isSealed bool      // the roster has a seal
-	busyAt   time.Time // when the queues were last seen in use
+	runs     *link.Runs // as the node knew them before the current step
+	timeouts int        // of this incarnation
+	isFresh  bool       // the agent has only begun, without a value
 
 	probes, persists pacer
 	owesProbes       bool // the timers were not probed after the last step
@@ -71,7 +70,8 @@ func (a *agent) begin(stored store.Record, found bool, start continuity.Start, h
 		return err
 	}
 	a.Incarnation, a.countdowns = own.Incarnation, timers.NewCountdowns(n.node, n.tick)
-	a.beginConnections()
+	n.links.Begin(a.Incarnation)
+	a.runs = n.links.Runs()
 	step := tracelog.Step{Move: tracelog.Wipe}
 	restarts := n.node.Persists() && stored.Kept != nil
 	switch {
@@ -101,7 +101,7 @@ func (a *agent) begin(stored store.Record, found bool, start continuity.Start, h
 	// A kill before the first commit loses the messages of this step. An agent that sees its incarnation does not send the same ones again.
 	showsIncarnation := step.Move != tracelog.Begin && n.node.Incarnated()
 	if !storesMessages && !showsIncarnation {
-		a.sealIfEmpty()
+		n.links.SealIfEmpty()
 	}
 	a.durable, a.keptBytes = stored.Durable, len(stored.Kept)
 	if n.node.Persists() {
@@ -123,18 +123,6 @@ func (a *agent) begin(stored store.Record, found bool, start continuity.Start, h
 		return err
 	}
 	return a.step(step) // the first commit of the loop sends its messages
-}
-
-// beginConnections begins the connections of a new run on tcp.
-func (a *agent) beginConnections() {
-	n := a.n
-	n.births.begin(&n.c, a.Incarnation, int(time.Now().UnixNano()))
-	a.runs = n.births.load()
-	if a.runs != nil && a.runs.isRestart { // the peers send in vain until they hear of it
-		for _, l := range n.links {
-			l.mustGreet()
-		}
-	}
 }
 
 // firstRecord returns the record of a new agent after its first step, and whether that step sends messages.
@@ -204,7 +192,7 @@ func (a *agent) step(s tracelog.Step) error {
 	a.countdowns.Apply(o.Timing)
 	a.checkStep(&s)
 	for i, m := range o.Sent {
-		a.out = append(a.out, wire.Message{Incarnation: s.Incarnation, Seq: s.Seq, Index: i, To: m.To, Addressee: a.runs.addressee(m.To), Body: m.Body})
+		a.out = append(a.out, wire.Message{Incarnation: s.Incarnation, Seq: s.Seq, Index: i, To: m.To, Addressee: a.runs.Addressee(m.To), Body: m.Body})
 	}
 	return nil
 }
@@ -255,8 +243,8 @@ func cut(text string) string {
 // the persistent state has changed.
 func (a *agent) commit() error {
 	n := a.n
-	written := a.reviewSeal()
 	hasSteps := a.Seq != a.committed
+	written := n.links.ReviewSeal(hasSteps, a.out)
 	if hasSteps {
 		n.tracer.flush() // first, because the trace must contain every stored step
 		if err := a.persist(); err != nil {
@@ -280,9 +268,7 @@ func (a *agent) commit() error {
 	for _, m := range a.out {
 		n.deliver(m)
 	}
-	for _, l := range n.links { // after all messages are queued, so that one packet contains them
-		l.notify()
-	}
+	n.links.Flush()
 	a.out = nil
 	return nil
 }
@@ -333,26 +319,12 @@ func (a *agent) saveRoster() error {
 func (n *Node) deliver(m wire.Message) {
 	switch {
 	case m.To == n.c.Self:
-		if dropped := n.inbox.loopBack(n.delivery(m.To, new(m.Ref(m.To)), m.Body)); dropped > 0 {
-			n.vitals.dropped.Add(int64(dropped))
-			n.reports.LogDrop("messages from agent %d are dropped: too many wait for this node", m.To)
-		}
+		n.links.Send(m)
 	case n.c.System.Has(m.To) == nil:
-		n.linkTo(m.To).deliver(m)
+		for _, m.Due = range n.faults[m.To].copies(time.Now()) {
+			n.links.Send(m)
+		}
 	default:
 		n.routeAnswer(m)
 	}
-}
-
-func (n *Node) linkTo(peer model.ID) *link {
-	return n.links[slices.IndexFunc(n.links, func(l *link) bool { return l.to == peer })]
-}
-
-// delivery returns the event for the arrival of a message.
-func (n *Node) delivery(from model.ID, ref *tracelog.Ref, body []byte) event {
-	m := &tracelog.Received{From: from, Ref: ref, Body: body}
-	if n.c.Trace != "" {
-		m.Text = n.machine.Label(body)
-	}
-	return event{step: tracelog.Step{Move: tracelog.Deliver, Message: m}}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/clientapi"
+	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -44,7 +45,7 @@ func (n *Node) Send(ctx context.Context, message any) error {
 	if err != nil {
 		return err
 	}
-	return n.request(ctx, n.delivery(n.callers.newID(), nil, text).step)
+	return n.request(ctx, n.links.Delivery(n.callers.newID(), nil, text).Step)
 }
 
 // Propose calls the agent's method Start with a value. A search does that only once, on a fresh agent, so the node
@@ -145,7 +146,7 @@ func (n *Node) displaceAnswer(client model.ID) {
 	}
 	if text, err := n.machine.Body.Append(nil, body); err == nil {
 		n.callers.enter(client, &caller{func(reply any) any { return reply }, make(chan any, 1)}) // its answer is no loss
-		n.inbox.request(event{step: n.delivery(client, nil, text).step, done: func(error) {}})
+		n.inbox.Request(link.Event{Step: n.links.Delivery(client, nil, text).Step, Done: func(error) {}})
 	}
 }
 
@@ -160,7 +161,7 @@ func (n *Node) request(ctx context.Context, step tracelog.Step) error {
 // if the step is refused, or the node or the context ends first.
 func submit[T any](ctx context.Context, n *Node, step tracelog.Step, durable func(), result <-chan T) (v T, err error) {
 	refused := make(chan error, 1)
-	e := event{step: step, done: func(err error) {
+	e := link.Event{Step: step, Done: func(err error) {
 		if err != nil {
 			refused <- err
 			return
@@ -168,9 +169,9 @@ func submit[T any](ctx context.Context, n *Node, step tracelog.Step, durable fun
 		durable()
 	}}
 	if !n.node.CanRefuse() { // otherwise a long wait is no sign of load
-		e.latest = clientapi.Latest(ctx)
+		e.Latest = clientapi.Latest(ctx)
 	}
-	if !n.inbox.request(e) {
+	if !n.inbox.Request(e) {
 		return v, ErrBusy
 	}
 	select {
@@ -193,7 +194,7 @@ func (n *Node) call(ctx context.Context, client model.ID, request any, accept fu
 	c := &caller{accept, make(chan any, 1)}
 	n.callers.enter(client, c)
 	defer n.callers.leave(client, c)
-	reply, err := submit(ctx, n, n.delivery(client, nil, text).step, func() {}, c.reply)
+	reply, err := submit(ctx, n, n.links.Delivery(client, nil, text).Step, func() {}, c.reply)
 	if reply == nil {
 		err = cmp.Or(err, ErrReplaced)
 	}

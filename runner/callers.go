@@ -226,16 +226,16 @@ func (n *Node) routeAnswer(m wire.Message) {
 	}
 	switch {
 	case isChosen && home != n.c.Self:
-		n.linkTo(home).deliverAnswer(m)
-	case isNamed && len(n.links) > 0: // it can be at any node
+		n.links.SendAnswer(home, m)
+	case isNamed && len(n.peers) > 0: // it can be at any node
 		m.Request = n.callers.requestOf(m)
-		for _, l := range n.links {
-			l.deliverAnswer(m)
+		for _, peer := range n.peers {
+			n.links.SendAnswer(peer, m)
 		}
 	case isChosen, isNamed:
-		n.vitals.droppedAnswers.Add(1) // see passAnswer
+		n.links.DroppedAnswers.Add(1) // see passAnswer
 	default:
-		n.dropAnswers(1, "no client waits for it, and no node gives a client such an ID")
+		n.links.DropAnswers(1, "no client waits for it, and no node gives a client such an ID")
 	}
 }
 
@@ -243,13 +243,6 @@ func (n *Node) routeAnswer(m wire.Message) {
 // at another node, nothing is lost, so the log does not say so.
 func (n *Node) passAnswer(m wire.Message) {
 	if !n.callers.answer(m) {
-		n.vitals.droppedAnswers.Add(1)
-	}
-}
-
-func (n *Node) dropAnswers(count int, why string) {
-	if count > 0 {
-		n.vitals.droppedAnswers.Add(int64(count))
-		n.log.PrintOnce(nodelog.ThisNode, "a message to a client is dropped: %s", why)
+		n.links.DroppedAnswers.Add(1)
 	}
 }

@@ -109,8 +109,8 @@ func TestAnAnswerToAClientThatHasGoneIsNoLoss(t *testing.T) {
 			}
 		}
 		synctest.Wait()
-		if log := r.log.String(); log != "" || n.vitals.droppedAnswers.Load() != 2 {
-			r.t.Errorf("%d answers are counted, and the log is %q", n.vitals.droppedAnswers.Load(), log)
+		if log := r.log.String(); log != "" || n.links.DroppedAnswers.Load() != 2 {
+			r.t.Errorf("%d answers are counted, and the log is %q", n.links.DroppedAnswers.Load(), log)
 		}
 	})
 }
@@ -137,29 +137,6 @@ func TestDropsAreCountedAndLogged(t *testing.T) {
 			r.t.Errorf("the status is %+v, %v\n%s", s, err, log)
 		}
 	})
-}
-
-// A node of an earlier release refuses a packet with answers. Its messages must still get through.
-func TestAnswersAreSentOnce(t *testing.T) {
-	n, err := open(Config{System: relays(), Self: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	l := newLink(n, 2)
-	l.deliver(wire.Message{Seq: 1, Body: []byte("message")})
-	l.deliverAnswer(wire.Message{To: 9, Body: []byte("answer")})
-	p, _ := l.next()
-	if !strings.HasSuffix(string(p.text), "answer") || l.sent(p, errRejected) {
-		t.Errorf("it sends %q, and does not repeat it", p.text)
-	}
-	if p, _ = l.next(); !strings.HasSuffix(string(p.text), "message") || !l.sent(p, nil) {
-		t.Errorf("it repeats %q", p.text)
-	}
-	n.roster.Hear(2, nil)
-	l.deliverAnswer(wire.Message{To: 9})
-	if p, _ := l.next(); !p.isEmpty() || n.vitals.droppedAnswers.Load() != 2 {
-		t.Errorf("a node that is known to be old gets %+v", p)
-	}
 }
 
 func TestAReusedNumberIsRefused(t *testing.T) {

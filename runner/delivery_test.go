@@ -16,8 +16,9 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/timers"
-	"github.com/caulk-go/caulk/trace/tracelog"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // These tests have a Transport of the user. Package conformance has many more runs, with HTTP.
@@ -122,7 +123,7 @@ func (p *pair) restart(id model.ID, how func(*Node)) {
 	p.start(id)
 }
 
-func (p *pair) settle() { timers.Sleep(p.t.Context(), 3*maxPause, nil) }
+func (p *pair) settle() { timers.Sleep(p.t.Context(), 3*link.MaxPause, nil) }
 
 func (p *pair) send(from model.ID, word string) {
 	if err := p.nodes[from].Load().Send(p.t.Context(), word); err != nil {
@@ -310,32 +311,13 @@ func TestAnErrorOnTCPLosesNothing(t *testing.T) {
 // A run with a clock that was set back would seem outdated for ever.
 func TestALaterBirthOfAnEarlierRunIsOvertaken(t *testing.T) {
 	inPair(t, model.TCP, model.Of(durableCourier{}), func(p *pair) {
-		p.nodes[2].Load().births.learn(1, []int{int(time.Now().Add(time.Hour).UnixNano())})
+		early := wire.LinkHead{Births: []int{int(time.Now().Add(time.Hour).UnixNano())}}
+		p.nodes[2].Load().links.Hear(1, p.nodes[1].Load().roster.Tell(2), early)
 		p.restart(1, (*Node).Kill)
 		p.send(2, "lost")
 		p.send(1, "ping")
 		p.expect(1, "pong", true)
 	})
-}
-
-// Agent 2 has restarted before agent 1 began. What agent 1 sends after a third has told it so cannot have been in flight then.
-func TestHearsayOfARestartKeepsAMessage(t *testing.T) {
-	sys := model.System{Agents: make([]model.Node, 3), Network: model.TCP}
-	var sender, receiver births
-	receiver.begin(&Config{System: sys, Self: 2}, 1, 100)
-	sender.begin(&Config{System: sys, Self: 1}, 0, 200)
-	for _, c := range []struct {
-		heard  int
-		isLost bool
-	}{{0, true}, {50, true}, {receiver.load().births[1], false}} {
-		sender.learn(3, []int{0, c.heard, 60})
-		known := sender.load()
-		receiver.learn(1, known.births)
-		e := event{step: tracelog.Step{Message: &tracelog.Received{From: 1}}, origin: origin{known.births[0], known.isRestart, known.addressee(2)}}
-		if got := receiver.load().hasLost(&e); got != c.isLost {
-			t.Errorf("after hearsay of the birth %d, the message is lost: %t", c.heard, got)
-		}
-	}
 }
 
 func TestAPartitionMustBeACutOfTheSystem(t *testing.T) {

@@ -2,13 +2,10 @@ package runner
 
 import (
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/longtest"
-	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
@@ -125,7 +122,7 @@ func TestAFlood(t *testing.T) {
 			}
 		}
 	}()
-	until(t, "the flood is above the dam", func() bool { return s.vitals.dropped.Load() > 0 })
+	until(t, "the flood is above the dam", func() bool { return s.links.Dropped.Load() > 0 })
 	for seq := 1; seq <= 20; seq++ {
 		if _, err := friend.Write(s.coin(2, seq, 7)); err != nil {
 			t.Fatal(err)
@@ -135,42 +132,6 @@ func TestAFlood(t *testing.T) {
 	if status := s.dropIn(); status != 200 {
 		t.Errorf("a client is answered by %d", status)
 	}
-	s.inbox.mu.Lock()
-	for i, q := range s.inbox.senders {
-		if len(q.waiting) > maxWaiting || q.bytes > maxWaitingBytes {
-			t.Errorf("%d messages of agent %d wait, of %d bytes", len(q.waiting), i+1, q.bytes)
-		}
-	}
-	s.inbox.mu.Unlock()
 	close(stop)
 	<-ended
-}
-
-// A peer that does not read delays no others, and its queue is limited.
-func TestASlowReader(t *testing.T) {
-	longtest.RequireOrRace(t)
-	never, got := make(chan struct{}), make(chan struct{})
-	slow := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-never }))
-	quick := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { got <- struct{}{} }))
-	defer slow.Close()
-	defer quick.Close()
-	defer close(never)
-	s := newShop(t, func(c *Config) {
-		c.Peers = map[model.ID]string{2: slow.Listener.Addr().String(), 3: quick.Listener.Addr().String()}
-	})
-	body := make([]byte, 1<<20)
-	for seq := 1; seq <= 64; seq++ {
-		for _, l := range s.links {
-			l.deliver(wire.Message{Seq: seq, Body: body})
-			l.notify()
-		}
-		<-got
-	}
-	l := s.links[0]
-	l.mu.Lock()
-	waiting, bytes, dropped := len(l.waiting), l.bytes, l.dropped
-	l.mu.Unlock()
-	if waiting > maxWaitingBytes>>20 || bytes > maxWaitingBytes || dropped == 0 {
-		t.Errorf("%d messages of %d bytes wait for the slow one, %d were dropped", waiting, bytes, dropped)
-	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -32,7 +33,7 @@ func (a *agent) run() error {
 			panic(p)
 		}
 	}()
-	n.awaitGreetings()
+	n.links.AwaitGreetings()
 	a.reviewTimers()
 	for {
 		a.awaitAccusers()
@@ -47,7 +48,7 @@ func (a *agent) run() error {
 		case worked, a.owesProbes && a.probes.isReady():
 			a.reviewTimers()
 		case !a.schedule.MayStep():
-			timers.Sleep(n.stopping, a.idleTime(), n.inbox.wake)
+			timers.Sleep(n.stopping, a.idleTime(), n.inbox.Wake)
 		}
 	}
 }
@@ -111,15 +112,12 @@ func (a *agent) idleTime() time.Duration {
 	if a.owesProbes {
 		d = min(d, time.Until(a.probes.until))
 	}
-	if !a.isSealed && a.n.sealsWhenQuiet() {
-		d = min(d, quietTime-time.Since(a.busyAt))
-	}
-	return d
+	return min(d, a.n.links.UntilSeal())
 }
 
 // next makes one step. It prefers expired countdowns and timers to own actions, and these to events in the inbox.
 func (a *agent) next() (did bool, err error) {
-	a.runs = a.n.births.load()
+	a.runs = a.n.links.Runs()
 	if action, isDue := a.countdowns.Advance(); isDue {
 		a.schedule.StateChanged()
 		return true, a.step(tracelog.Step{Move: tracelog.Act, Action: action})
@@ -130,31 +128,31 @@ func (a *agent) next() (did bool, err error) {
 	if did, err := a.schedule.Step(a.stateDigest, a.act); did {
 		return true, err
 	}
-	e, ok := a.n.inbox.pop(a.n.c.System.Network.Ordered(), a.accepts)
+	e, ok := a.n.inbox.Pop(a.n.c.System.Network.Ordered(), a.accepts)
 	if !ok {
 		return false, nil
 	}
-	if a.runs.hasLost(&e) {
+	if a.runs.HasLost(&e) {
 		return true, nil
 	}
-	if e.isOverdue() {
-		e.done(ErrBusy)
+	if e.IsOverdue() {
+		e.Done(ErrBusy)
 		return true, nil
 	}
 	a.schedule.StateChanged()
-	if e.done == nil {
+	if e.Done == nil {
 		a.schedule.Received()
-		return true, a.step(e.step)
+		return true, a.step(e.Step)
 	}
 	a.schedule.Requested()
 	var disabled error
-	if e.step.Move != "" {
-		err = a.step(e.step)
+	if e.Step.Move != "" {
+		err = a.step(e.Step)
 	}
 	if errors.Is(err, machine.ErrDisabled) {
-		disabled, err = fmt.Errorf("%q %w", e.step.Action, ErrDisabled), nil
+		disabled, err = fmt.Errorf("%q %w", e.Step.Action, ErrDisabled), nil
 	}
-	a.answers = append(a.answers, func(discarded error) { e.done(cmp.Or(discarded, disabled)) })
+	a.answers = append(a.answers, func(discarded error) { e.Done(cmp.Or(discarded, disabled)) })
 	return true, err
 }
 
@@ -162,14 +160,14 @@ func (a *agent) next() (did bool, err error) {
 //
 // The event has arrived before this call. So this is the moment to read the clock and the known runs for its step: with
 // an earlier reading, a request that was sent after the end of a lease could be served under it.
-func (a *agent) accepts(e *event) bool {
+func (a *agent) accepts(e *link.Event) bool {
 	if _, isDue := a.countdowns.Advance(); isDue {
 		return false
 	}
-	a.runs = a.n.births.load()
-	s := &e.step
+	a.runs = a.n.links.Runs()
+	s := &e.Step
 	s.Agent = a.Agent
-	return s.Message == nil || a.runs.hasLost(e) || !a.n.node.CanRefuse() || a.n.machine.Accepts(s, a.state)
+	return s.Message == nil || a.runs.HasLost(e) || !a.n.node.CanRefuse() || a.n.machine.Accepts(s, a.state)
 }
 
 // awaits returns the progress that a timer waits for. ok is false if its action does not say.

@@ -11,7 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
-	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
@@ -52,8 +52,8 @@ func (n *Node) logIncarnation() {
 
 // logName says what the names of the cluster leave open.
 func (n *Node) logName() {
-	isPeer := func(l *link) bool { return n.c.Transport != nil || n.c.Peers[l.to] != "" }
-	if n.c.Cluster == "" && slices.ContainsFunc(n.links, isPeer) {
+	isPeer := func(id model.ID) bool { return n.c.Transport != nil || n.c.Peers[id] != "" }
+	if n.c.Cluster == "" && slices.ContainsFunc(n.peers, isPeer) {
 		n.log.Printf("%s", unchecked.Unnamed)
 	}
 	if n.c.FormerCluster != "" {
@@ -100,46 +100,6 @@ func (n *Node) warnIfUnconfirmed() {
 	}
 }
 
-// hear is roster.hear, with its consequences for this node.
-func (n *Node) hear(peer model.ID, stamps []byte, h wire.LinkHead) (d continuity.Decision, isNews bool) {
-	d, isNews = n.roster.Hear(peer, stamps)
-	if d.IsStranger {
-		n.log.PrintOnce(nodelog.ThisNode, "agent %d is ignored: it and this node know each other with other folders, so one of them is of an earlier cluster, or has a wrong folder", peer)
-	}
-	if d.Remedy != continuity.None && d.Delivers {
-		n.inbox.forget()
-	}
-	if d.Delivers {
-		n.meet(peer, h)
-	}
-	n.reports.CheckLimit(model.Wipes)
-	n.reports.CheckLimit(model.Restarts)
-	if !d.IsAgreed || n.roster.IsUnsaved.Load() {
-		timers.Wake(n.inbox.wake)
-	}
-	return d, isNews
-}
-
-// admit is hear for a packet with a number of messages. It reports whether the agent gets them.
-func (n *Node) admit(h wire.Head, messages int) bool {
-	d, isNews := n.hear(h.From, h.Stamps, h.Link)
-	isRestart := isNews && d.IsAgreed && n.c.Transport == nil // the greeting shows whether the peer still has its address
-	isDispute := !d.IsAgreed && (isNews || messages > 0)
-	for _, l := range n.links {
-		if l.to == h.From && (isRestart || isDispute) {
-			l.mustGreet()
-		}
-	}
-	isOtherCause := d.IsStranger || d.Remedy >= continuity.Wait // these have lines of their own
-	if !d.Delivers && messages > 0 && !isOtherCause {
-		n.log.PrintOnce(nodelog.ThisNode, "messages from agent %d are dropped: it has sent them before a restart, or it has lost data, which its log then says", h.From)
-	}
-	return d.Delivers
-}
-
-// waitPause is how often a node that waits looks whether its accusers have gone.
-const waitPause = 100 * time.Millisecond
-
 // waitError returns an error while the node serves nothing, because it cannot tell whether an accuser is right.
 func (n *Node) waitError() error {
 	accusers := n.roster.Accusers()
@@ -167,16 +127,16 @@ func (a *agent) awaitAccusers() {
 		return
 	}
 	n.log.Printf("warning: %v", err)
-	isRequest := func(e *event) bool { return e.step.Message == nil || e.step.Message.Ref == nil }
+	isRequest := func(e *link.Event) bool { return e.Step.Message == nil || e.Step.Message.Ref == nil }
 	for err != nil && n.stopping.Err() == nil && !n.roster.IsAccused.Load() {
-		e, ok := n.inbox.pop(false, isRequest)
+		e, ok := n.inbox.Pop(false, isRequest)
 		switch {
 		case !ok:
-			timers.Sleep(n.stopping, waitPause, n.inbox.wake)
-		case e.step.Move == "":
-			e.done(nil)
+			timers.Sleep(n.stopping, link.WaitPause, n.inbox.Wake)
+		case e.Step.Move == "":
+			e.Done(nil)
 		default:
-			e.done(err)
+			e.Done(err)
 		}
 		err = n.waitError()
 	}
@@ -254,14 +214,8 @@ func (a *agent) stored() store.Record {
 func (a *agent) beginAgain(stored store.Record, found bool, start continuity.Start) error {
 	n := a.n
 	n.tracer.abandon(a.Agent, a.committed == 0)
-	for _, l := range n.links { // before the stamp changes, because a packet names one incarnation
-		l.clear()
-	}
-	n.inbox.clear(a.Agent)
-	if a.isSealed {
-		n.roster.TakeSeal()
-		defer n.inbox.release() // after the write of begin
-	}
+	written := n.links.Clear() // before the stamp changes, because a packet names one incarnation
+	defer written()
 	a.answer(ErrBusy) // the steps since the last commit are discarded
 	*a = *newAgent(n)
 	return a.begin(stored, found, start, false)

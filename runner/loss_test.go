@@ -227,7 +227,7 @@ func TestUnconfirmedPeersAreNamed(t *testing.T) {
 		late := r.nodes[1].Load().roster.Tell(2)
 		r.kill(1)
 		r.restart(2, 0)
-		r.nodes[2].Load().hear(1, late, wire.LinkHead{})
+		r.nodes[2].Load().links.Hear(1, late, wire.LinkHead{})
 		expect(1, 1)
 		r.start(1)
 		expect(1)
@@ -299,7 +299,7 @@ func TestADiscardedStepIsNotAcknowledged(t *testing.T) {
 		go func() { result <- n.Send(r.t.Context(), "a") }()
 		synctest.Wait()
 		peer, _ := r.nodes[2].Load().roster.Own()
-		n.hear(2, wire.AppendStamps(nil, peer, stamp{Folder: 1, Run: 1, Incarnation: 5}), wire.LinkHead{})
+		n.links.Hear(2, wire.AppendStamps(nil, peer, stamp{Folder: 1, Run: 1, Incarnation: 5}), wire.LinkHead{})
 		if err := <-result; !errors.Is(err, ErrBusy) {
 			r.t.Errorf("the request gives %v\n%s", err, &r.log)
 		}

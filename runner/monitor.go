@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/clientapi"
+	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/reports"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -18,8 +19,6 @@ type vitals struct {
 	steps, commits atomic.Int64
 	saving         atomic.Int64 // the total time of the commits, in nanoseconds
 	stateBytes     atomic.Int64
-	dropped        atomic.Int64              // see Status
-	droppedAnswers atomic.Int64              // see Status
 	busySince      atomic.Pointer[time.Time] // the start of the current step or commit; nil if the loop waits
 }
 
@@ -64,21 +63,20 @@ func (n *Node) expose(e *clientapi.Exposition) {
 	e.Single("commits_total", "Writes of the persistent state.", float64(n.vitals.commits.Load()))
 	e.Single("commit_seconds_total", "Time of these writes.", time.Duration(n.vitals.saving.Load()).Seconds())
 	e.Single("state_bytes", "Size of the agent's state.", float64(n.vitals.stateBytes.Load()))
-	e.Single("dropped_messages_total", "Messages to this agent that were dropped.", float64(n.vitals.dropped.Load()))
-	e.Single("dropped_answers_total", "Messages to clients that were dropped.", float64(n.vitals.droppedAnswers.Load()))
+	e.Single("dropped_messages_total", "Messages to this agent that were dropped.", float64(n.links.Dropped.Load()))
+	e.Single("dropped_answers_total", "Messages to clients that were dropped.", float64(n.links.DroppedAnswers.Load()))
 	n.exposeReports(e)
 	e.Single("unconfirmed_peers", "Peers that have not accepted the data of this node since its start.", float64(len(n.roster.Unconfirmed())))
 	e.Single("accusing_peers", "Peers that know this node with other data, so that it serves nothing.", float64(len(n.roster.Accusers())))
-	perPeer := func(name, help string, value func(PeerStatus) float64) {
+	perPeer := func(name, help string, value func(link.Status) float64) {
 		e.Family(name, help)
-		for _, l := range n.links {
-			peer, _ := l.status()
-			e.Sample(value(peer), clientapi.Label("peer", fmt.Sprint(l.to)))
+		for _, peer := range n.peers {
+			e.Sample(value(n.links.Status(peer)), clientapi.Label("peer", fmt.Sprint(peer)))
 		}
 	}
-	perPeer("peer_connected", "Whether the peer has accepted the last packet.", func(p PeerStatus) float64 { return clientapi.OneIf(p.Connected) })
-	perPeer("peer_waiting_messages", "Messages in the queue to the peer.", func(p PeerStatus) float64 { return float64(p.Waiting) })
-	perPeer("peer_dropped_messages_total", "Messages that were dropped from this queue.", func(p PeerStatus) float64 { return float64(p.Dropped) })
+	perPeer("peer_connected", "Whether the peer has accepted the last packet.", func(p link.Status) float64 { return clientapi.OneIf(p.Connected) })
+	perPeer("peer_waiting_messages", "Messages in the queue to the peer.", func(p link.Status) float64 { return float64(p.Waiting) })
+	perPeer("peer_dropped_messages_total", "Messages that were dropped from this queue.", func(p link.Status) float64 { return float64(p.Dropped) })
 	perPort := func(name, help string, value func(port.Counts) int64) {
 		e.Family(name, help)
 		for _, p := range n.ports {

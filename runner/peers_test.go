@@ -1,17 +1,10 @@
 package runner
 
 import (
-	"context"
-	"errors"
 	"io"
 	"net"
-	"net/http"
-	"net/http/httptest"
-	"net/url"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/wire"
@@ -42,44 +35,10 @@ func TestConnected(t *testing.T) {
 	}
 }
 
-// outage is a Transport that fails as HTTP does, until a time.
-type outage struct{ end time.Time }
-
-func (o outage) Send(context.Context, model.ID, []byte) error {
-	if time.Now().Before(o.end) {
-		return &url.Error{Err: errors.New("connection refused")}
-	}
-	return nil
-}
-
-func TestAnUnreachablePeerIsNamed(t *testing.T) {
-	const named = "agent 2 cannot be reached at old:7000: connection refused; start it, or give this node its new address\nagent 2 at old:7000 can be reached again"
-	for duration, want := range map[time.Duration]string{outageTime / 2: "", 10 * outageTime: named} {
-		synctest.Test(t, func(t *testing.T) {
-			var log lines
-			n, err := open(Config{System: relays(), Self: 1, Cluster: "moved", Peers: map[model.ID]string{2: "old:7000"}, Log: log.add})
-			if err != nil {
-				t.Fatal(err)
-			}
-			n.transport = outage{time.Now().Add(duration)}
-			ctx, cancel := context.WithTimeout(t.Context(), 2*duration+maxPause)
-			defer cancel()
-			newLink(n, 2).run(ctx)
-			if log.String() != want {
-				t.Errorf("after an outage of %v, the log is %q", duration, &log)
-			}
-		})
-	}
-}
-
 // A node that has no message for a peer notices that this has moved, because it greets each new run.
 func TestAnIdleNodeNoticesAMove(t *testing.T) {
 	r := newRoom(t, model.System{Agents: relays().Agents[:2]})
-	link := r.nodes[1].linkTo(2)
-	isConnected := func() bool {
-		peer, _ := link.status()
-		return peer.Connected
-	}
+	isConnected := func() bool { return r.nodes[1].links.Status(2).Connected }
 	until(t, "node 1 is connected", isConnected)
 	moved := listener(t)
 	r.stop(2)
@@ -104,20 +63,5 @@ func TestOtherProtocolsAreLogged(t *testing.T) {
 	s.post(changed(s, func(i *wire.Identity) { i.Format = "caulk/packet/v9" }))
 	if s.logged(`its format is "caulk/packet/v9"`) != 1 {
 		t.Error("a later protocol is not logged")
-	}
-}
-
-// The response of a server that is no node says nothing about this node's data.
-func TestAnotherServerAtTheAddress(t *testing.T) {
-	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		_, _ = io.WriteString(w, "<html>Welcome to this web server.</html>") // an error means that the node has ended
-	}))
-	defer other.Close()
-	s := newShop(t, func(c *Config) {
-		c.System.Wipe, c.Peers = nil, map[model.ID]string{2: other.Listener.Addr().String()}
-	})
-	<-s.linkTo(2).greeted
-	if _, err := s.Status(t.Context()); err != nil || s.roster.IsAccused.Load() {
-		t.Errorf("the node takes it for a peer, and its status gives %v", err)
 	}
 }

@@ -28,6 +28,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
+	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/port"
@@ -35,7 +36,6 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
-	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // Config describes the agent to run, and its environment.
@@ -125,24 +125,20 @@ type Node struct {
 	c       Config
 	machine *machine.Machine
 	node    model.Node
-	codec   wire.Codec // of the packets to this node
 	tracer  *tracer
 	log     *nodelog.Log
-	began   int           // the time of the start, as in the numbers of packets
 	tick    time.Duration // 0 if the agent has no countdowns
 
 	store       *store.Store
-	transport   Transport
 	credentials *mtls.Credentials // nil without TLS
 
-	inbox   *inbox
-	links   []*link        // to the other agents, in order of ID
-	sending sync.WaitGroup // the goroutines of the links, and those that watch the TLS files and the roster
+	inbox   *link.Inbox
+	peers   []model.ID // the other agents
+	links   *link.Net
+	faults  map[model.ID]*injector // by peer; only the loop uses them
+	sending sync.WaitGroup         // the goroutines of the links, and those that watch the TLS files and the roster
 	callers *callers
 	ports   []*port.Port
-	births  births
-
-	receiving sync.RWMutex // is read-locked while a packet is received
 
 	agent   *agent // used only by the loop
 	roster  *roster.Roster
@@ -189,23 +185,18 @@ func open(c Config) (*Node, error) {
 
 // openWith is open for a valid config, with the machine of its system.
 func openWith(c Config, m *machine.Machine) (n *Node, err error) {
-	n = &Node{c: c, machine: m, node: c.System.Node(c.Self), log: nodelog.New(c.Log), inbox: newInbox(&c.System), ended: make(chan struct{})}
+	n = &Node{c: c, machine: m, node: c.System.Node(c.Self), log: nodelog.New(c.Log), ended: make(chan struct{})}
 	n.credentials, err = c.TLS.load(c.Self)
 	if err != nil {
 		return nil, err
 	}
-	n.codec = wire.NewCodec(wire.PacketIdentity(n.machine, n.c.Cluster, c.Self))
 	n.roster = roster.New(&n.c.System, n.c.Self)
 	n.reports = &reports.Reports{System: &n.c.System, Self: c.Self, Explore: c.Explore, Count: n.roster.Count, Log: n.log}
-	n.began, n.tick = int(time.Now().UnixNano()), c.durations().TickOf(n.node)
-	for _, id := range c.System.Population() {
-		if id != c.Self {
-			n.links = append(n.links, newLink(n, id))
-		}
-	}
+	n.tick = c.durations().TickOf(n.node)
 	n.callers = newCallers(n)
 	n.killed, n.kill = context.WithCancel(context.Background())
 	n.stopping, n.stop = context.WithCancel(n.killed)
+	n.openLinks()
 	n.agent, n.tracer = newAgent(n), &tracer{dir: c.Trace, log: n.log}
 	if c.Trace != "" { // before the storage records this start
 		if err := os.MkdirAll(c.Trace, 0o700); err != nil {
@@ -218,13 +209,30 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 		n.logName()
 		n.logAssumptions()
 		start := continuity.Start{HasRecord: found, Incarnation: stored.Incarnation, Durable: positionOf(stored.Durable), Override: c.Incarnation}
-		err = n.agent.begin(stored, found, start, n.restoreQueues(stored))
+		err = n.agent.begin(stored, found, start, n.links.Restore(stored.Incarnation, c.Incarnation))
 	}
 	if err != nil {
 		n.tracer.close()
 		return nil, errors.Join(err, n.store.Close())
 	}
 	return n, nil
+}
+
+func (n *Node) openLinks() {
+	c := &n.c
+	n.links = link.New(link.Config{
+		System: &c.System, Self: c.Self, Cluster: c.Cluster, Transport: c.Transport, Peers: c.Peers,
+		HasStorage: c.Storage != nil || c.Data != "", HasTrace: c.Trace != "", Tick: n.tick, Credentials: n.credentials,
+		Machine: n.machine, Roster: n.roster, Reports: n.reports, Log: n.log,
+		Stopping: n.stopping, Killed: n.killed, ErrStopped: ErrStopped, PassAnswer: n.passAnswer,
+	})
+	n.inbox, n.faults = n.links.Inbox, map[model.ID]*injector{}
+	for _, id := range c.System.Population() {
+		if id != c.Self {
+			n.peers = append(n.peers, id)
+			n.faults[id] = new(newInjector(c, id))
+		}
+	}
 }
 
 // Check returns a one-line error if the config is invalid. It does not check files, folders and listeners.
@@ -252,16 +260,10 @@ func (c *Config) durations() timers.Durations {
 
 // serve starts the node's goroutines.
 func (n *Node) serve() {
-	n.transport = n.c.Transport
-	if n.transport == nil {
-		n.transport = newPeers(n)
-	}
-	for _, l := range n.links {
-		n.sending.Go(func() { l.run(n.killed) })
-	}
+	n.sending.Go(n.links.Run)
 	n.sending.Go(n.warnIfUnconfirmed)
 	if n.c.Listener != nil {
-		n.ports = append(n.ports, newPeerPort(n))
+		n.ports = append(n.ports, n.links.Port(n.c.Listener, n.c.AllowHosts))
 	}
 	if n.c.Clients != nil {
 		n.ports = append(n.ports, newClientPort(n))
@@ -285,18 +287,13 @@ func (n *Node) serve() {
 // queued messages first, and stores those that remain.
 func (n *Node) close() {
 	if n.err == nil {
-		n.drain()
+		n.links.Drain()
 	}
 	isStopped := n.err == nil && n.killed.Err() == nil
 	n.kill()
 	n.sending.Wait()
 	if isStopped {
-		n.receiving.Lock() // packets that come later are refused
 		n.err = n.agent.saveAtStop()
-		n.receiving.Unlock()
-	}
-	if p, ok := n.transport.(*peers); ok {
-		p.close()
 	}
 	for _, p := range n.ports {
 		p.Close()

@@ -137,7 +137,9 @@ func TestARefusedVoteRestartsNoTimer(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			n.inbox.receive(arrival{Head: wire.Head{From: 2, Number: i}}, n.delivery(2, nil, text))
+			if err := n.Receive((&shop{Node: n}).packet(2, i, wire.Message{Seq: i, Body: text})); err != nil {
+				t.Fatal(err)
+			}
 			timers.Sleep(t.Context(), DefaultTimer/5, nil)
 			if status, err := n.Status(t.Context()); err == nil && strings.HasPrefix(status.Label, "C") {
 				return

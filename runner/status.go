@@ -113,23 +113,17 @@ func (a *agent) status() *Status {
 	s := &Status{
 		Algo: n.c.System.Name, Agent: n.c.Self, Cluster: n.c.Cluster, Incarnation: a.Incarnation, Steps: a.Seq,
 		Label: a.shown.label, Commits: int(n.vitals.commits.Load()),
-		Dropped: int(n.vitals.dropped.Load()), Peers: []PeerStatus{},
-		DroppedAnswers: int(n.vitals.droppedAnswers.Load()), Unchecked: n.reports.List(), Unconfirmed: n.roster.Unconfirmed(),
+		Dropped: int(n.links.Dropped.Load()), Peers: []PeerStatus{},
+		DroppedAnswers: int(n.links.DroppedAnswers.Load()), Unchecked: n.reports.List(), Unconfirmed: n.roster.Unconfirmed(),
 		Accusers: n.roster.Accusers(),
 	}
-	for _, l := range n.links {
-		peer, injected := l.status()
-		s.Peers = append(s.Peers, peer)
+	for _, peer := range n.peers {
+		injected := n.faults[peer].injected
+		s.Peers = append(s.Peers, PeerStatus(n.links.Status(peer)))
 		s.Injected.Dropped += injected.Dropped
 		s.Injected.Duplicated += injected.Duplicated
 		s.Injected.Delayed += injected.Delayed
 		s.Injected.Partitioned += injected.Partitioned
 	}
 	return s
-}
-
-func (l *link) status() (PeerStatus, Injected) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return PeerStatus{l.to, l.connected, l.unsent(), l.dropped}, l.faults.injected
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/link"
 )
 
 func TestStatusWithoutTheState(t *testing.T) {
@@ -29,7 +30,7 @@ func TestTheAgentGoesOnDuringAStatus(t *testing.T) {
 	defer n.Kill()
 	var text func() string
 	done := make(chan struct{})
-	n.inbox.request(event{done: func(error) {
+	n.inbox.Request(link.Event{Done: func(error) {
 		n.agent.status()
 		text = n.agent.stateText()
 		close(done)

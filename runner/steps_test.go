@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -53,7 +54,7 @@ func TestGroupCommit(t *testing.T) {
 		const coins = 40
 		done := make(chan error, coins)
 		for range coins { // all wait before the first step
-			if !s.inbox.request(event{step: tracelog.Step{Move: tracelog.Act, Action: "drop in"}, done: func(err error) { done <- err }}) {
+			if !s.inbox.Request(link.Event{Step: tracelog.Step{Move: tracelog.Act, Action: "drop in"}, Done: func(err error) { done <- err }}) {
 				t.Fatal("the inbox is full")
 			}
 		}

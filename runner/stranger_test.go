@@ -10,6 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/clientapi"
+	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 )
@@ -174,7 +175,7 @@ func TestNodesWaitUntilAStrangerHasGone(t *testing.T) {
 		r.expectWaiting(1, 3)
 		r.expectWaiting(2, 3)
 		r.kill(3)
-		timers.Sleep(r.t.Context(), roster.DisputeTime+waitPause, nil)
+		timers.Sleep(r.t.Context(), roster.DisputeTime+link.WaitPause, nil)
 		r.mustCount(1)
 		r.restart(2, 0)
 		r.replace(3, memory{}, 0)

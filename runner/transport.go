@@ -2,10 +2,8 @@ package runner
 
 import (
 	"context"
-	"errors"
 
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // Transport sends packets to the nodes of other agents. The receiving side passes them to
@@ -44,55 +42,5 @@ type Transport interface {
 // says in one line why the packet is invalid; none of its messages is accepted. The transport
 // should return errors to the sender, as the result of Send.
 func (n *Node) Receive(packet []byte) error {
-	_, err := n.receive(packet, anySender)
-	return err
-}
-
-func anySender(model.ID) error { return nil }
-
-// receive is Receive for a packet whose sender must pass authenticate. It returns this sender.
-func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) (model.ID, error) {
-	n.receiving.RLock()
-	defer n.receiving.RUnlock()
-	if n.stopping.Err() != nil {
-		return 0, ErrStopped
-	}
-	h, messages, err := n.codec.Decode(packet, authenticate)
-	if err != nil {
-		return 0, err
-	}
-	received, answers, err := n.readMessages(h, messages)
-	if err != nil {
-		return 0, err
-	}
-	count := len(received) + len(answers)
-	if !n.admit(h, count) {
-		n.vitals.dropped.Add(int64(count))
-		return h.From, nil
-	}
-	if n.enqueue(h, received...) {
-		for _, m := range answers {
-			n.passAnswer(m)
-		}
-	}
-	return h.From, nil
-}
-
-// readMessages divides those of a packet into the messages to the agent, and the answers to clients.
-func (n *Node) readMessages(h wire.Head, messages []wire.Message) (received []event, answers []wire.Message, err error) {
-	for _, m := range messages {
-		if _, err := n.machine.Codecs.Body.Decode(m.Body); err != nil {
-			return nil, nil, errors.New("it contains a message that is not of the algorithm's type")
-		}
-		if m.IsAnswer() {
-			answers = append(answers, m)
-			continue
-		}
-		e := n.delivery(h.From, new(m.Ref(h.From)), m.Body)
-		if int(h.From) <= len(h.Link.Births) {
-			e.origin = origin{h.Link.Births[h.From-1], h.Link.IsRestart, h.Link.Addressee}
-		}
-		received = append(received, e)
-	}
-	return received, answers, nil
+	return n.links.Receive(packet)
 }

@@ -45,7 +45,7 @@ func (a *agent) checkStep(s *tracelog.Step) {
 // logAssumptions names what a search of the system assumes, and no node can provide or notice.
 func (n *Node) logAssumptions() {
 	sys := &n.c.System
-	if len(n.links) == 0 {
+	if len(n.peers) == 0 {
 		return
 	}
 	needsProgress := func(p model.Property) bool { return p.Kind.Liveness() || p.Kind == model.KindAtEnd }
@@ -59,8 +59,8 @@ func (n *Node) logAssumptions() {
 
 // loseQueues records that the node does not have the queues of its last run, nor the numbers of the packets that this has received.
 func (n *Node) loseQueues() {
-	n.inbox.forget()
-	if n.c.System.Network != model.TCP && len(n.links) > 0 { // on tcp, the model loses them too
+	n.inbox.Forget()
+	if n.c.System.Network != model.TCP && len(n.peers) > 0 { // on tcp, the model loses them too
 		n.reports.CheckLoss(fmt.Sprintf("agent %d has started without the queues of its last run, so messages can have been lost", n.c.Self))
 	}
 }

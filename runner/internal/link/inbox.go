@@ -1,4 +1,4 @@
-package runner
+package link
 
 import (
 	"slices"
@@ -10,28 +10,30 @@ import (
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
-// event is a step that waits for the loop. Its cause is a message from another agent, or a client's
+// Event is a step that waits for the loop. Its cause is a message from another agent, or a client's
 // request.
-type event struct {
-	step   tracelog.Step // has no move if it is a request for the status
+type Event struct {
+	Step   tracelog.Step // has no move if it is a request for the status
 	origin origin
 
-	// done is called by the loop when the step is durable, or with ErrDisabled or ErrBusy. It is nil for
+	// Done is called by the loop when the step is durable, or with ErrDisabled or ErrBusy. It is nil for
 	// messages of agents.
-	done func(err error)
+	Done func(err error)
 
 	// After latest, a request is refused with ErrBusy, because its answer would come too late. Zero means never.
-	latest time.Time
+	Latest time.Time
 }
 
-func (e event) isOverdue() bool { return !e.latest.IsZero() && time.Now().After(e.latest) }
+// IsOverdue reports whether the time Latest has passed.
+func (e Event) IsOverdue() bool { return !e.Latest.IsZero() && time.Now().After(e.Latest) }
 
-func (e event) Size() int {
+// Size returns the size of the message or value.
+func (e Event) Size() int {
 	switch {
-	case e.step.Message != nil:
-		return len(e.step.Message.Body)
-	case e.step.Value != nil:
-		return len(*e.step.Value)
+	case e.Step.Message != nil:
+		return len(e.Step.Message.Body)
+	case e.Step.Value != nil:
+		return len(*e.Step.Value)
 	}
 	return 0
 }
@@ -39,21 +41,21 @@ func (e event) Size() int {
 // maxRequests is the maximum length of the queue of requests.
 const maxRequests = 1024
 
-// inbox contains the events that wait for the loop. Each sender has its own queue, so that many
+// Inbox contains the events that wait for the loop. Each sender has its own queue, so that many
 // messages from one do not delay the others. It is safe for concurrent use.
-type inbox struct {
+type Inbox struct {
 	mu      sync.Mutex
 	senders []sender // index i-1 is agent i; the last is for all clients
 	turn    int      // the next queue to read
 
-	wake chan struct{} // has a token if there are new events
+	Wake chan struct{} // has a token if there are new events
 
 	hasArrival bool          // a message of a peer has arrived since takeArrival
 	held       chan struct{} // while the storage has a seal; it is closed when that is removed
 }
 
 type sender struct {
-	queue[event]
+	queue[Event]
 	lastPacket
 	isHeld bool // messages have arrived under a seal
 }
@@ -65,8 +67,8 @@ type lastPacket struct {
 	IsUncertain bool `json:"uncertain,omitempty"` // an earlier run can have received later packets
 }
 
-func newInbox(sys *model.System) *inbox {
-	return &inbox{senders: make([]sender, len(sys.Agents)+1), wake: make(chan struct{}, 1)}
+func newInbox(sys *model.System) *Inbox {
+	return &Inbox{senders: make([]sender, len(sys.Agents)+1), Wake: make(chan struct{}, 1)}
 }
 
 // receipt says what has become of a packet.
@@ -79,7 +81,7 @@ type receipt struct {
 
 // receive adds the messages of a packet, unless a newer packet has arrived. A node that has lost its disk can use an
 // incarnation again, but the numbers of its packets always grow.
-func (b *inbox) receive(h arrival, events ...event) (r receipt) {
+func (b *Inbox) receive(h arrival, events ...Event) (r receipt) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s := &b.senders[h.From-1]
@@ -105,31 +107,31 @@ func (b *inbox) receive(h arrival, events ...event) (r receipt) {
 }
 
 // add appends events to a queue, and returns how many it has dropped to make room. The caller holds the lock.
-func (b *inbox) add(s *sender, events []event) (dropped int) {
+func (b *Inbox) add(s *sender, events []Event) (dropped int) {
 	for _, e := range events {
 		s.insert(len(s.waiting), e)
 		dropped += s.trim()
 	}
-	timers.Wake(b.wake)
+	timers.Wake(b.Wake)
 	return dropped
 }
 
 // loopBack adds a message of the agent to itself.
-func (b *inbox) loopBack(e event) (dropped int) {
+func (b *Inbox) loopBack(e Event) (dropped int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.add(&b.senders[e.step.Message.From-1], []event{e})
+	return b.add(&b.senders[e.Step.Message.From-1], []Event{e})
 }
 
 // clear removes the messages of a sender.
-func (b *inbox) clear(from model.ID) {
+func (b *Inbox) clear(from model.ID) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.senders[from-1].queue = queue[event]{}
+	b.senders[from-1].queue = queue[Event]{}
 }
 
-// forget records that an earlier run can have received any packets.
-func (b *inbox) forget() {
+// Forget records that an earlier run can have received any packets.
+func (b *Inbox) Forget() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for i := range b.senders {
@@ -138,18 +140,18 @@ func (b *inbox) forget() {
 }
 
 // sealed returns the messages of a peer, and its last packet.
-func (b *inbox) sealed(from model.ID) sealedSender {
+func (b *Inbox) sealed(from model.ID) sealedSender {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s := sealedSender{lastPacket: b.senders[from-1].lastPacket}
 	for _, e := range b.senders[from-1].waiting {
-		s.Waiting = append(s.Waiting, sealedMessage{*e.step.Message.Ref, e.step.Message.Body})
+		s.Waiting = append(s.Waiting, sealedMessage{*e.Step.Message.Ref, e.Step.Message.Body})
 	}
 	return s
 }
 
 // restore is the inverse of sealed.
-func (b *inbox) restore(from model.ID, last lastPacket, events []event) {
+func (b *Inbox) restore(from model.ID, last lastPacket, events []Event) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.senders[from-1].lastPacket = last
@@ -158,7 +160,7 @@ func (b *inbox) restore(from model.ID, last lastPacket, events []event) {
 }
 
 // takeArrival reports whether a message of a peer has arrived since its last call.
-func (b *inbox) takeArrival() bool {
+func (b *Inbox) takeArrival() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	hasArrival := b.hasArrival
@@ -167,7 +169,7 @@ func (b *inbox) takeArrival() bool {
 }
 
 // holdIfEmpty holds back the confirmations of packets until release, unless it already does, or a message of an agent waits.
-func (b *inbox) holdIfEmpty() (isHeld bool) {
+func (b *Inbox) holdIfEmpty() (isHeld bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	hasMessages := func(s sender) bool { return len(s.waiting) > 0 }
@@ -178,7 +180,7 @@ func (b *inbox) holdIfEmpty() (isHeld bool) {
 	return true
 }
 
-func (b *inbox) release() {
+func (b *Inbox) release() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.held != nil {
@@ -191,7 +193,7 @@ func (b *inbox) release() {
 }
 
 // holding returns a channel that is closed when the packets of a peer may be confirmed, or nil if they may be now.
-func (b *inbox) holding(from model.ID) <-chan struct{} {
+func (b *Inbox) holding(from model.ID) <-chan struct{} {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if !b.senders[from-1].isHeld {
@@ -200,25 +202,25 @@ func (b *inbox) holding(from model.ID) <-chan struct{} {
 	return b.held
 }
 
-// request adds a client's request. It returns false if the queue is full, or too slow for the request.
-func (b *inbox) request(e event) bool {
+// Request adds a client's request. It returns false if the queue is full, or too slow for the request.
+func (b *Inbox) Request(e Event) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	clients := &b.senders[len(b.senders)-1]
 	if len(clients.waiting) >= maxRequests || clients.bytes > maxWaitingBytes {
 		return false
 	}
-	if !e.latest.IsZero() && len(clients.waiting) > 0 && clients.waiting[0].isOverdue() {
+	if !e.Latest.IsZero() && len(clients.waiting) > 0 && clients.waiting[0].IsOverdue() {
 		return false
 	}
 	clients.insert(len(clients.waiting), e)
-	timers.Wake(b.wake)
+	timers.Wake(b.Wake)
 	return true
 }
 
-// pop removes the next event that the agent accepts, taking the senders in turn. On an ordered
+// Pop removes the next event that the agent accepts, taking the senders in turn. On an ordered
 // network, a message that is not accepted delays the messages behind it. Clients are not ordered.
-func (b *inbox) pop(ordered bool, accepts func(*event) bool) (e event, ok bool) {
+func (b *Inbox) Pop(ordered bool, accepts func(*Event) bool) (e Event, ok bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for range b.senders {
@@ -233,5 +235,5 @@ func (b *inbox) pop(ordered bool, accepts func(*event) bool) (e event, ok bool) 
 			}
 		}
 	}
-	return event{}, false
+	return Event{}, false
 }

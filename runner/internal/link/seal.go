@@ -1,16 +1,16 @@
-package runner
+package link
 
 import (
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -57,88 +57,85 @@ type sealedMessage struct {
 
 func (p sealedPeer) isEmpty() bool { return len(p.In.Waiting)+len(p.Out.Waiting) == 0 }
 
-// keepsQueues reports whether the node stores a seal when it stops.
-func (n *Node) keepsQueues() bool {
-	return n.c.System.Network != model.TCP && n.store.Storage != nil && len(n.links) > 0
+// KeepsQueues reports whether the node stores a seal when it stops.
+func (n *Net) KeepsQueues() bool {
+	return n.c.System.Network != model.TCP && n.c.HasStorage && len(n.links) > 0
 }
 
 // sealsWhenQuiet reports whether it also does so while it runs. Node.Receive cannot wait for the removal of a seal.
-func (n *Node) sealsWhenQuiet() bool {
-	return n.keepsQueues() && n.c.Transport == nil && !unchecked.AllowsLoss(&n.c.System)
+func (n *Net) sealsWhenQuiet() bool {
+	return n.KeepsQueues() && n.c.Transport == nil && !unchecked.AllowsLoss(n.c.System)
 }
 
 // meaningOfBodies changes with each upgrade after which a node would refuse its own earlier packets, or loses messages at a restart.
-func (n *Node) meaningOfBodies() string {
-	i := wire.PacketIdentity(n.machine, n.c.Cluster, n.c.Self)
+func (n *Net) meaningOfBodies() string {
+	i := wire.PacketIdentity(n.c.Machine, n.c.Cluster, n.c.Self)
 	return fmt.Sprint(i.Algo, i.Params, i.Types, n.c.System.Network)
 }
 
-// restoreQueues takes the seal that belongs to a record. It reports whether the queues are now as the last run has left them.
-func (n *Node) restoreQueues(stored store.Record) (isComplete bool) {
+// Restore takes the seal that belongs to a record. It reports whether the queues are now as the last run has left them.
+func (n *Net) Restore(incarnation, override int) (isComplete bool) {
 	var s queueSeal
-	before, _ := n.roster.Own()
-	isExcused := n.c.Incarnation > before.Override // the record can be an old copy
-	if json.Unmarshal(n.roster.TakeSeal(), &s) != nil || s.Incarnation != stored.Incarnation || isExcused {
+	before, _ := n.c.Roster.Own()
+	isExcused := override > before.Override // the record can be an old copy
+	if json.Unmarshal(n.c.Roster.TakeSeal(), &s) != nil || s.Incarnation != incarnation || isExcused {
 		return false
 	}
 	isComplete = true
 	for _, l := range n.links {
 		peer := s.Peers[l.to]
-		if s.Meaning != n.meaningOfBodies() || !n.keepsQueues() {
+		if s.Meaning != n.meaningOfBodies() || !n.KeepsQueues() {
 			isComplete = isComplete && peer.isEmpty()
 			peer.In.Waiting = nil
 			peer.Out.Waiting, peer.Out.Repeated = nil, 0
 		}
-		var events []event
+		var events []Event
 		for _, m := range peer.In.Waiting {
-			events = append(events, n.delivery(l.to, &m.Ref, m.Body))
+			events = append(events, n.Delivery(l.to, &m.Ref, m.Body))
 		}
-		n.inbox.restore(l.to, peer.In.lastPacket, events)
+		n.Inbox.restore(l.to, peer.In.lastPacket, events)
 		l.restore(peer.Out)
 	}
 	return isComplete
 }
 
-// proposeSeal puts the present queues into the next write.
-func (a *agent) proposeSeal() {
-	n := a.n
-	s := queueSeal{Incarnation: a.Incarnation, Meaning: n.meaningOfBodies(), Peers: map[model.ID]sealedPeer{}}
+// ProposeSeal puts the present queues into the next write.
+func (n *Net) ProposeSeal() {
+	s := queueSeal{Incarnation: n.incarnation, Meaning: n.meaningOfBodies(), Peers: map[model.ID]sealedPeer{}}
 	for _, l := range n.links {
-		s.Peers[l.to] = sealedPeer{n.inbox.sealed(l.to), l.sealed()}
+		s.Peers[l.to] = sealedPeer{n.Inbox.sealed(l.to), l.sealed()}
 	}
 	text, err := json.Marshal(s)
 	if err != nil {
 		panic(err) // impossible: only strings and numbers
 	}
-	n.roster.ProposeSeal(text)
-	a.isSealed = true
+	n.c.Roster.ProposeSeal(text)
+	n.isSealed = true
 }
 
-// sealIfEmpty proposes a seal if no message is queued. A packet that arrives meanwhile can be in the seal too, which does no harm:
+// SealIfEmpty proposes a seal if no message is queued. A packet that arrives meanwhile can be in the seal too, which does no harm:
 // its sender gets no confirmation before the seal is removed, and its repetition is ignored.
-func (a *agent) sealIfEmpty() {
-	n := a.n
-	if n.sealsWhenQuiet() && !slices.ContainsFunc(n.links, (*link).hasMessages) && n.inbox.holdIfEmpty() {
-		a.proposeSeal()
+func (n *Net) SealIfEmpty() {
+	if n.sealsWhenQuiet() && !slices.ContainsFunc(n.links, (*link).hasMessages) && n.Inbox.holdIfEmpty() {
+		n.ProposeSeal()
 	}
 }
 
-// reviewSeal precedes the write of a commit. It adds a seal to that write, or removes one, and returns what must follow the write.
-func (a *agent) reviewSeal() (written func()) {
-	n := a.n
-	isToPeer := func(m wire.Message) bool { return m.To != a.Agent && n.c.System.Has(m.To) == nil }
-	isBusy := n.inbox.takeArrival() || slices.ContainsFunc(a.out, isToPeer)
+// ReviewSeal precedes the write of a commit. It adds a seal to that write, or removes one, and returns what must follow the write.
+func (n *Net) ReviewSeal(hasSteps bool, out []wire.Message) (written func()) {
+	isToPeer := func(m wire.Message) bool { return m.To != n.c.Self && n.c.System.Has(m.To) == nil }
+	isBusy := n.Inbox.takeArrival() || slices.ContainsFunc(out, isToPeer)
 	switch {
 	case isBusy:
-		a.busyAt = time.Now()
-		if a.isSealed {
-			a.isSealed = false
-			n.roster.ProposeSeal(nil)
-			return n.inbox.release
+		n.busyAt = time.Now()
+		if n.isSealed {
+			n.isSealed = false
+			n.c.Roster.ProposeSeal(nil)
+			return n.Inbox.release
 		}
-	case !a.isSealed && a.Seq == a.committed && time.Since(a.busyAt) >= quietTime: // a kill could roll back a step that has taken a message
-		a.busyAt = time.Now() // for the next attempt
-		a.sealIfEmpty()
+	case !n.isSealed && !hasSteps && time.Since(n.busyAt) >= quietTime: // a kill could roll back a step that has taken a message
+		n.busyAt = time.Now() // for the next attempt
+		n.SealIfEmpty()
 	}
 	return func() {}
 }
@@ -147,29 +144,18 @@ func (a *agent) reviewSeal() (written func()) {
 var errUnconfirmed = errors.New("the node cannot confirm the packet now")
 
 // awaitUnsealed waits until a kill can no longer lose the messages of a peer unnoticed.
-func (n *Node) awaitUnsealed(ctx context.Context, from model.ID) error {
-	held := n.inbox.holding(from)
+func (n *Net) awaitUnsealed(ctx context.Context, from model.ID) error {
+	held := n.Inbox.holding(from)
 	if held == nil {
 		return nil
 	}
 	select {
 	case <-held:
 		return nil
-	case <-n.killed.Done():
+	case <-n.c.Killed.Done():
 	case <-ctx.Done():
 	}
 	return errUnconfirmed
-}
-
-// saveAtStop stores the queues of a node whose goroutines have ended, in a form that earlier releases can read.
-func (a *agent) saveAtStop() error {
-	if a.n.keepsQueues() {
-		a.proposeSeal()
-		if err := a.saveRoster(); err != nil {
-			return err
-		}
-	}
-	return a.n.store.Compact()
 }
 
 // sealed returns the messages of the link. Its goroutine must have no packet on its way.
@@ -203,4 +189,12 @@ func (l *link) restore(s sealedLink) {
 			l.insert(len(l.waiting), m)
 		}
 	}
+}
+
+// UntilSeal returns the time after which a commit could add a seal.
+func (n *Net) UntilSeal() time.Duration {
+	if n.isSealed || !n.sealsWhenQuiet() {
+		return math.MaxInt64
+	}
+	return quietTime - time.Since(n.busyAt)
 }

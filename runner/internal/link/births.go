@@ -1,4 +1,4 @@
-package runner
+package link
 
 import (
 	"slices"
@@ -19,11 +19,11 @@ import (
 // births has what a node knows of the runs of all agents. It is safe for concurrent use.
 type births struct {
 	mu    sync.Mutex
-	known *runs // nil unless the network is tcp
+	known *Runs // nil unless the network is tcp
 }
 
-// runs is the knowledge at one moment. It is immutable.
-type runs struct {
+// Runs is the knowledge at one moment. It is immutable.
+type Runs struct {
 	self      model.ID
 	isRestart bool  // this node has had an earlier run
 	births    []int // the latest of each agent; index i-1 is agent i; 0: unknown
@@ -43,7 +43,7 @@ type origin struct {
 	to        wire.Addressee
 }
 
-func (b *births) load() *runs {
+func (b *births) load() *Runs {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.known
@@ -57,7 +57,7 @@ func (b *births) begin(c *Config, incarnation, now int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	agents := len(c.System.Agents)
-	r := &runs{self: c.Self, isRestart: incarnation > 0, births: make([]int, agents), peers: make([]peerRun, agents)}
+	r := &Runs{self: c.Self, isRestart: incarnation > 0, births: make([]int, agents), peers: make([]peerRun, agents)}
 	if b.known != nil {
 		copy(r.births, b.known.births)
 	}
@@ -98,8 +98,8 @@ func (b *births) learn(from model.ID, theirs []int) (isClockBehind bool) {
 	return isClockBehind
 }
 
-// addressee returns that of a message which is sent now.
-func (r *runs) addressee(to model.ID) wire.Addressee {
+// Addressee returns that of a message which is sent now.
+func (r *Runs) Addressee(to model.ID) wire.Addressee {
 	switch {
 	case r == nil || int(to) > len(r.peers):
 		return wire.Addressee{}
@@ -109,12 +109,12 @@ func (r *runs) addressee(to model.ID) wire.Addressee {
 	return wire.Addressee{Birth: r.births[to-1], IsHearsay: r.births[to-1] != 0}
 }
 
-// hasLost reports whether a restart has lost the message of an event.
-func (r *runs) hasLost(e *event) bool {
+// HasLost reports whether a restart has lost the message of an event.
+func (r *Runs) HasLost(e *Event) bool {
 	if r == nil || e.origin.birth == 0 {
 		return false
 	}
-	o, from, own := e.origin, e.step.Message.From, r.births[r.self-1]
+	o, from, own := e.origin, e.Step.Message.From, r.births[r.self-1]
 	switch {
 	case o.birth < r.births[from-1]:
 		return true

@@ -1,4 +1,4 @@
-package runner
+package link
 
 import (
 	"bytes"
@@ -20,7 +20,7 @@ import (
 // peers is the default transport. It sends each packet as an HTTP request, and the other node
 // answers with its stamps when it has accepted the packet.
 type peers struct {
-	n       *Node
+	n       *Net
 	clients map[model.ID]*http.Client // one for each agent, because TLS binds a connection to it
 }
 
@@ -32,15 +32,15 @@ const (
 	stampsPrefix = "caulk stamps\n"
 )
 
-func newPeers(n *Node) *peers {
+func newPeers(n *Net) *peers {
 	p := &peers{n, map[model.ID]*http.Client{}}
 	for _, id := range n.c.System.Population() {
 		transport := &http.Transport{DisableCompression: true}
-		if n.credentials != nil {
+		if n.c.Credentials != nil {
 			transport.DialContext = func(ctx context.Context, _, address string) (net.Conn, error) {
 				ctx, cancel := context.WithTimeout(ctx, packetTimeout) // a dial outlives its request
 				defer cancel()
-				return n.credentials.Dial(ctx, address, id)
+				return n.c.Credentials.Dial(ctx, address, id)
 			}
 		}
 		p.clients[id] = &http.Client{Timeout: packetTimeout, Transport: transport}
@@ -59,7 +59,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	address, known := p.n.c.Peers[to]
 	switch {
 	case !known:
-		p.n.reports.LogDrop("the address of agent %d is unknown: messages to it are lost", to)
+		p.n.c.Reports.LogDrop("the address of agent %d is unknown: messages to it are lost", to)
 		return errLost
 	case len(packet) <= port.MaxPacket:
 		err := p.post(ctx, to, address, packet)
@@ -71,8 +71,8 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	}
 	err := p.postPieces(ctx, to, address, packet)
 	if errors.Is(err, errRejected) { // to repeat it would hold up the smaller ones for ever
-		p.n.log.PrintOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", port.MaxPacket, to)
-		p.n.reports.CheckLoss("messages were lost")
+		p.n.c.Log.PrintOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", port.MaxPacket, to)
+		p.n.c.Reports.CheckLoss("messages were lost")
 		return errLost
 	}
 	return err
@@ -101,7 +101,7 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 	r.Host = "localhost" // see port.permit
 	answer, err := p.clients[to].Do(r)
 	if refusal, ok := errors.AsType[mtls.Refusal](err); ok {
-		p.n.log.PrintOnce(address, "there is no connection to agent %d at %s: %v", to, address, refusal)
+		p.n.c.Log.PrintOnce(address, "there is no connection to agent %d at %s: %v", to, address, refusal)
 	}
 	if err != nil {
 		return err
@@ -116,20 +116,20 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 		if !isNode {
 			stamps = nil
 		}
-		p.n.hear(to, stamps, wire.ReadLinkHead(stamps, len(p.n.c.System.Agents)))
+		p.n.Hear(to, stamps, wire.ReadLinkHead(stamps, len(p.n.c.System.Agents)))
 		return nil
-	case answer.StatusCode == http.StatusServiceUnavailable && string(reason) == ErrStopped.Error()+"\n":
-		return ErrStopped
+	case answer.StatusCode == http.StatusServiceUnavailable && string(reason) == p.n.c.ErrStopped.Error()+"\n":
+		return p.n.c.ErrStopped
 	case answer.StatusCode != http.StatusServiceUnavailable:
-		p.n.log.PrintOnce(address, "agent %d at %s rejects this node: %.200q", to, address, reason)
+		p.n.c.Log.PrintOnce(address, "agent %d at %s rejects this node: %.200q", to, address, reason)
 		return fmt.Errorf("%w: %.200q", errRejected, reason)
 	}
 	return fmt.Errorf("%.200q", reason)
 }
 
-// newPeerPort returns the port that receives the packets of other nodes.
-func newPeerPort(n *Node) *port.Port {
-	p := port.New(port.Peers(), n.c.Listener, n.credentials, n.c.AllowHosts, n.log)
+// Port returns the port that receives the packets of other nodes.
+func (n *Net) Port(l net.Listener, allowHosts []string) *port.Port {
+	p := port.New(port.Peers(), l, n.c.Credentials, allowHosts, n.c.Log)
 	pieces := wire.NewAssembler(n.codec)
 	p.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		authenticate := anySender
@@ -148,13 +148,13 @@ func newPeerPort(n *Node) *port.Port {
 			err = n.awaitUnsealed(r.Context(), from)
 		}
 		switch {
-		case errors.Is(err, ErrStopped), errors.Is(err, wire.ErrMissingPiece), errors.Is(err, errUnconfirmed):
+		case errors.Is(err, n.c.ErrStopped), errors.Is(err, wire.ErrMissingPiece), errors.Is(err, errUnconfirmed):
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		case err != nil:
 			p.Refuse(r.RemoteAddr, "a packet", err.Error())
 			http.Error(w, err.Error(), http.StatusBadRequest)
 		default:
-			stamps := n.ownLinkHead().Append(n.roster.Tell(from))
+			stamps := n.ownLinkHead().Append(n.c.Roster.Tell(from))
 			_, _ = w.Write(append([]byte(stampsPrefix), stamps...)) // after an error, the sender repeats the packet
 		}
 	})

@@ -1,4 +1,4 @@
-package runner
+package link
 
 import (
 	"context"
@@ -15,9 +15,10 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
+// The times and sizes of a link.
 const (
 	minPause   = 20 * time.Millisecond // after an error of the transport; doubles with each further error
-	maxPause   = roster.DisputeTime / 3
+	MaxPause   = roster.DisputeTime / 3
 	drainTime  = 200 * time.Millisecond // a stopped node sends waiting messages for at most this time
 	greetTime  = 500 * time.Millisecond // a new process waits for at most this time for what its peers know of it
 	outageTime = 3 * time.Second        // a peer that cannot be reached for longer is named in the log
@@ -27,10 +28,9 @@ const (
 	maxOverhead = 16 << 10                  // and for its head
 )
 
-// link queues the messages to one agent until the transport accepts them. It also injects the
-// faults, so that they work with every transport.
+// link queues the messages to one agent until the transport accepts them.
 type link struct {
-	n       *Node
+	n       *Net
 	to      model.ID
 	codec   wire.Codec
 	wake    chan struct{}
@@ -41,7 +41,6 @@ type link struct {
 	isReported     bool      // the log has them
 
 	mu                  sync.Mutex
-	faults              injector
 	queue[wire.Message]                     // sorted by due
 	answers             queue[wire.Message] // to clients; they are apart, so that they displace no messages
 	pending             *packet             // until the transport has accepted it
@@ -53,9 +52,9 @@ type link struct {
 	connected           bool // see PeerStatus
 }
 
-func newLink(n *Node, to model.ID) *link {
+func newLink(n *Net, to model.ID) *link {
 	return &link{
-		n: n, to: to, codec: wire.NewCodec(wire.PacketIdentity(n.machine, n.c.Cluster, to)), faults: newInjector(&n.c, to),
+		n: n, to: to, codec: wire.NewCodec(wire.PacketIdentity(n.c.Machine, n.c.Cluster, to)),
 		wake: make(chan struct{}, 1), greeted: make(chan struct{}),
 	}
 }
@@ -64,16 +63,14 @@ func newLink(n *Node, to model.ID) *link {
 func (l *link) deliver(m wire.Message) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, m.Due = range l.faults.copies(time.Now()) {
-		at := len(l.waiting)
-		for at > 0 && m.Due.Before(l.waiting[at-1].Due) { // only if messages can overtake each other
-			at--
-		}
-		l.insert(at, m)
+	at := len(l.waiting)
+	for at > 0 && m.Due.Before(l.waiting[at-1].Due) { // only if messages can overtake each other
+		at--
 	}
+	l.insert(at, m)
 	if dropped := l.trim(); dropped > 0 {
 		l.dropped += dropped
-		l.n.reports.LogDrop("messages to agent %d are dropped: too many wait for it", l.to)
+		l.n.c.Reports.LogDrop("messages to agent %d are dropped: too many wait for it", l.to)
 	}
 }
 
@@ -82,7 +79,7 @@ func (l *link) deliverAnswer(m wire.Message) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.answers.insert(len(l.answers.waiting), wire.Message{To: m.To, Body: m.Body, Request: m.Request})
-	l.n.dropAnswers(l.answers.trim(), "too many wait for another node")
+	l.n.DropAnswers(l.answers.trim(), "too many wait for another node")
 }
 
 // clear removes the queued messages.
@@ -126,7 +123,7 @@ func (l *link) run(ctx context.Context) {
 			if l.needsGreeting() {
 				l.greet(ctx, p.text)
 				wait = min(wait, greetAfter)
-				greetAfter = min(2*greetAfter, maxPause)
+				greetAfter = min(2*greetAfter, MaxPause)
 			}
 			greeted()
 			timers.Sleep(ctx, wait, l.wake)
@@ -139,41 +136,30 @@ func (l *link) run(ctx context.Context) {
 			continue
 		}
 		timers.Sleep(ctx, pause, nil)
-		pause = min(2*pause, maxPause)
+		pause = min(2*pause, MaxPause)
 	}
 }
 
 // send passes a packet to the transport, and logs each outage of the peer's address that is longer than a restart.
 func (l *link) send(ctx context.Context, packet []byte) error {
 	began := time.Now()
-	err := l.n.transport.Send(ctx, l.to, packet)
+	err := l.n.Transport.Send(ctx, l.to, packet)
 	address := l.n.c.Peers[l.to]
 	failure, isUnreached := errors.AsType[*url.Error](err)
 	switch {
 	case address == "", ctx.Err() != nil:
 	case !isUnreached:
 		if l.isReported {
-			l.n.log.Printf("agent %d at %s can be reached again", l.to, address)
+			l.n.c.Log.Printf("agent %d at %s can be reached again", l.to, address)
 		}
 		l.unreachedSince, l.isReported = time.Time{}, false
 	case l.unreachedSince.IsZero():
 		l.unreachedSince = began
 	case !l.isReported && time.Since(l.unreachedSince) > outageTime:
-		l.n.log.Printf("agent %d cannot be reached at %s: %.200v; start it, or give this node its new address", l.to, address, failure.Err)
+		l.n.c.Log.Printf("agent %d cannot be reached at %s: %.200v; start it, or give this node its new address", l.to, address, failure.Err)
 		l.isReported = true
 	}
 	return err
-}
-
-// awaitGreetings lets the peers that run say whether this node has lost data, before it answers anybody.
-func (n *Node) awaitGreetings() {
-	ctx, cancel := context.WithTimeout(n.stopping, greetTime)
-	defer cancel()
-	for _, l := range n.links {
-		if n.c.Peers[l.to] != "" {
-			timers.Sleep(ctx, greetTime, l.greeted)
-		}
-	}
 }
 
 // mustGreet makes the link send the stamps soon, even if it has no messages.
@@ -189,7 +175,7 @@ func (l *link) mustGreet() {
 func (l *link) needsGreeting() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	isOwed := l.owesGreeting || l.n.roster.IsDisputed(l.to)
+	isOwed := l.owesGreeting || l.n.c.Roster.IsDisputed(l.to)
 	if l.n.c.Transport != nil {
 		return isOwed
 	}
@@ -232,7 +218,7 @@ func (l *link) next() (p *packet, wait time.Duration) {
 	if !p.isRepeat {
 		// Numbers follow the time, because an agent without a disk restarts with incarnation 0.
 		l.number = max(l.number+1, int(time.Now().UnixNano()))
-		p.number, p.toRun = l.number, l.n.roster.RunOf(l.to)
+		p.number, p.toRun = l.number, l.n.c.Roster.RunOf(l.to)
 	}
 	p.text = l.encode(p)
 	return p, wait
@@ -241,8 +227,8 @@ func (l *link) next() (p *packet, wait time.Duration) {
 // fill takes what is due from the queues.
 func (l *link) fill() (p *packet, wait time.Duration) {
 	p = &packet{}
-	if l.n.waitError() != nil { // the node takes no part
-		return p, waitPause
+	if len(l.n.c.Roster.Accusers()) > 0 { // the node takes no part
+		return p, WaitPause
 	}
 	size := 0
 	hasRoom := func(m wire.Message) bool { return p.isEmpty() || size+m.Size()+maxOverhead < packetSize }
@@ -259,8 +245,8 @@ func (l *link) fill() (p *packet, wait time.Duration) {
 		p.messages = append(p.messages, l.take(0))
 		size += m.Size() + maxNumbers
 	}
-	if l.n.roster.IsOld(l.to) {
-		l.n.dropAnswers(len(l.answers.waiting), "its client can be at a node of an earlier caulk: upgrade that node")
+	if l.n.c.Roster.IsOld(l.to) {
+		l.n.DropAnswers(len(l.answers.waiting), "its client can be at a node of an earlier caulk: upgrade that node")
 		l.answers = queue[wire.Message]{}
 	}
 	for len(l.answers.waiting) > 0 && hasRoom(l.answers.waiting[0]) {
@@ -276,14 +262,14 @@ func sharePacket(a, b wire.Message) bool {
 
 // encode returns the text of a packet, with the present stamps.
 func (l *link) encode(p *packet) []byte {
-	h, incarnation := l.n.ownLinkHead(), l.n.roster.Incarnation()
+	h, incarnation := l.n.ownLinkHead(), l.n.c.Roster.Incarnation()
 	h.Previous, h.IsRepeat, h.ToRun = l.previous, p.isRepeat, p.toRun
 	if len(p.messages) > 0 {
 		h.Addressee, incarnation = p.messages[0].Addressee, p.messages[0].Incarnation
 	}
 	head := wire.Head{From: l.n.c.Self, Incarnation: incarnation, Number: p.number, Link: h}
-	if !l.n.roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
-		head.Stamps = l.n.roster.Tell(l.to)
+	if !l.n.c.Roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
+		head.Stamps = l.n.c.Roster.Tell(l.to)
 	}
 	return l.codec.Encode(head, slices.Concat(p.messages, p.answers)...)
 }
@@ -295,7 +281,7 @@ func (l *link) sent(p *packet, err error) (isDone bool) {
 	l.failing, l.connected = err != nil, err == nil
 	if err != nil {
 		// Answers are sent only once: they soon come too late, and a node of an earlier release refuses them for ever.
-		l.n.dropAnswers(len(p.answers), "the node of its client cannot be reached")
+		l.n.DropAnswers(len(p.answers), "the node of its client cannot be reached")
 		p.answers = nil
 	}
 	switch {
@@ -305,20 +291,11 @@ func (l *link) sent(p *packet, err error) (isDone bool) {
 	case errors.Is(err, errLost):
 		l.dropped += len(p.messages)
 	default:
-		p.isRepeat = p.isRepeat || !isUndelivered(err)
+		p.isRepeat = p.isRepeat || !l.n.isUndelivered(err)
 		return false
 	}
 	l.pending = nil
 	return true
-}
-
-// drain waits for a short time until all queued messages are sent.
-func (n *Node) drain() {
-	ctx, cancel := context.WithTimeout(n.killed, drainTime)
-	defer cancel()
-	for ctx.Err() == nil && slices.ContainsFunc(n.links, (*link).isSending) {
-		timers.Sleep(ctx, time.Millisecond, nil)
-	}
 }
 
 func (l *link) isSending() bool {

@@ -1,0 +1,200 @@
+// Package link carries the messages of one node to and from its peers. It queues them, sends them
+// in packets, and stores the queues at a stop.
+package link
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/mtls"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/reports"
+	"github.com/caulk-go/caulk/runner/internal/roster"
+	"github.com/caulk-go/caulk/runner/internal/timers"
+	"github.com/caulk-go/caulk/runner/internal/wire"
+)
+
+// Transport is runner.Transport.
+type Transport interface {
+	Send(ctx context.Context, to model.ID, packet []byte) error
+}
+
+// Config is what the links need of their node.
+type Config struct {
+	// These are as in runner.Config.
+	System    *model.System
+	Self      model.ID
+	Cluster   string
+	Transport Transport
+	Peers     map[model.ID]string
+
+	HasStorage, HasTrace bool
+	Tick                 time.Duration     // 0 if the agent has no countdowns
+	Credentials          *mtls.Credentials // nil without TLS
+
+	Machine *machine.Machine
+	Roster  *roster.Roster
+	Reports *reports.Reports
+	Log     *nodelog.Log
+
+	Stopping   context.Context // is done when the node refuses packets, with ErrStopped
+	Killed     context.Context // is done when it must send none
+	ErrStopped error
+
+	PassAnswer func(wire.Message) // takes a message to a client of this node
+}
+
+// Net is a node's end of the network: a link to each peer, and an inbox. Only the node's loop may
+// call Begin, Clear and the methods for the seal. The others are safe for concurrent use.
+type Net struct {
+	Transport               Transport // that of the user, or HTTP
+	Inbox                   *Inbox
+	Dropped, DroppedAnswers atomic.Int64 // see runner.Status
+
+	c         Config
+	codec     wire.Codec // of the packets to this node
+	began     int        // the time of the start, as in the numbers of packets
+	links     []*link    // in order of ID
+	births    births
+	receiving sync.RWMutex // is read-locked while a packet is received
+
+	incarnation int
+	isSealed    bool      // the roster has a seal
+	busyAt      time.Time // when the queues were last seen in use
+}
+
+// New returns links that send nothing before Run.
+func New(c Config) *Net {
+	n := &Net{c: c, Inbox: newInbox(c.System), began: int(time.Now().UnixNano()), Transport: c.Transport}
+	n.codec = wire.NewCodec(wire.PacketIdentity(c.Machine, c.Cluster, c.Self))
+	if n.Transport == nil {
+		n.Transport = newPeers(n)
+	}
+	for _, id := range c.System.Population() {
+		if id != c.Self {
+			n.links = append(n.links, newLink(n, id))
+		}
+	}
+	return n
+}
+
+// Run sends packets until Killed is done. When it returns, the queues no longer change.
+func (n *Net) Run() {
+	var sending sync.WaitGroup
+	for _, l := range n.links {
+		sending.Go(func() { l.run(n.c.Killed) })
+	}
+	sending.Wait()
+	n.receiving.Lock() // waits for the packets that are being received; later ones are refused
+	defer n.receiving.Unlock()
+	if p, ok := n.Transport.(*peers); ok {
+		p.close()
+	}
+}
+
+// Begin begins an incarnation of the agent.
+func (n *Net) Begin(incarnation int) {
+	n.incarnation = incarnation
+	n.births.begin(&n.c, incarnation, int(time.Now().UnixNano()))
+	if runs := n.Runs(); runs != nil && runs.isRestart { // the peers send in vain until they hear of it
+		for _, l := range n.links {
+			l.mustGreet()
+		}
+	}
+}
+
+// Runs returns what the node knows now of the runs of all agents. It is nil except on tcp.
+func (n *Net) Runs() *Runs { return n.births.load() }
+
+// Clear drops what the agent has sent. Call the result after the next write.
+func (n *Net) Clear() (written func()) {
+	for _, l := range n.links {
+		l.clear()
+	}
+	n.Inbox.clear(n.c.Self)
+	n.busyAt = time.Time{}
+	if !n.isSealed {
+		return func() {}
+	}
+	n.isSealed = false
+	n.c.Roster.TakeSeal()
+	return n.Inbox.release
+}
+
+// Send queues a message to an agent, which can be this one. Call Flush afterwards.
+func (n *Net) Send(m wire.Message) {
+	if m.To != n.c.Self {
+		n.linkTo(m.To).deliver(m)
+		return
+	}
+	dropped := n.Inbox.loopBack(n.Delivery(m.To, new(m.Ref(m.To)), m.Body))
+	if dropped > 0 {
+		n.Dropped.Add(int64(dropped))
+		n.c.Reports.LogDrop("messages from agent %d are dropped: too many wait for this node", m.To)
+	}
+}
+
+// SendAnswer queues a message to a client that can wait at a peer. Call Flush afterwards.
+func (n *Net) SendAnswer(peer model.ID, m wire.Message) { n.linkTo(peer).deliverAnswer(m) }
+
+// Flush lets the links send what is queued, in as few packets as possible. It never blocks.
+func (n *Net) Flush() {
+	for _, l := range n.links {
+		l.notify()
+	}
+}
+
+// Status is runner.PeerStatus.
+type Status struct {
+	Agent            model.ID
+	Connected        bool
+	Waiting, Dropped int
+}
+
+// Status describes the link to a peer.
+func (n *Net) Status(peer model.ID) Status {
+	l := n.linkTo(peer)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return Status{peer, l.connected, l.unsent(), l.dropped}
+}
+
+// AwaitGreetings lets the peers that run say whether this node has lost data, before it answers anybody.
+func (n *Net) AwaitGreetings() {
+	ctx, cancel := context.WithTimeout(n.c.Stopping, greetTime)
+	defer cancel()
+	for _, l := range n.links {
+		if n.c.Peers[l.to] != "" {
+			timers.Sleep(ctx, greetTime, l.greeted)
+		}
+	}
+}
+
+// Drain waits for a short time until all queued messages are sent.
+func (n *Net) Drain() {
+	ctx, cancel := context.WithTimeout(n.c.Killed, drainTime)
+	defer cancel()
+	for ctx.Err() == nil && slices.ContainsFunc(n.links, (*link).isSending) {
+		timers.Sleep(ctx, time.Millisecond, nil)
+	}
+}
+
+func (n *Net) linkTo(peer model.ID) *link {
+	return n.links[slices.IndexFunc(n.links, func(l *link) bool { return l.to == peer })]
+}
+
+// DropAnswers counts messages to clients as dropped, and logs why.
+func (n *Net) DropAnswers(count int, why string) {
+	if count > 0 {
+		n.DroppedAnswers.Add(int64(count))
+		n.c.Log.PrintOnce(nodelog.ThisNode, "a message to a client is dropped: %s", why)
+	}
+}
+
+// WaitPause is how often a node that waits looks whether its accusers have gone.
+const WaitPause = 100 * time.Millisecond

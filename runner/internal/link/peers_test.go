@@ -1,0 +1,92 @@
+package link
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/port"
+	"github.com/caulk-go/caulk/runner/internal/wire"
+)
+
+// A node that knows no pieces loses a large packet, which then does not hold up the others.
+func TestPiecesForAnEarlierRelease(t *testing.T) {
+	earlier := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body) // the sender gets the error
+		http.Error(w, "its format is unknown", http.StatusBadRequest)
+	}))
+	defer earlier.Close()
+	var log lines
+	s := newNet(t, Config{Self: 1, Peers: map[model.ID]string{2: earlier.Listener.Addr().String()}, Log: nodelog.New(log.add)})
+	if err := s.Transport.Send(t.Context(), 2, make([]byte, port.MaxPacket+1)); !errors.Is(err, errLost) || strings.Count(log.String(), "upgrade it") != 1 {
+		t.Errorf("it returns %v, and logs the cure %d times", err, strings.Count(log.String(), "upgrade it"))
+	}
+}
+
+// slowLink counts the requests that it carries. Those of more than a piece take too long.
+type slowLink struct{ carried int }
+
+func (l *slowLink) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.ContentLength > 2*wire.PieceSize {
+		return nil, os.ErrDeadlineExceeded
+	}
+	l.carried++
+	return httptest.NewRecorder().Result(), nil
+}
+
+func TestPiecesOnASlowLink(t *testing.T) {
+	var link slowLink
+	p := peers{newNet(t, Config{Self: 1, Peers: map[model.ID]string{2: "localhost"}}), map[model.ID]*http.Client{2: {Transport: &link}}}
+	if err := p.Send(t.Context(), 2, make([]byte, 3*wire.PieceSize)); err != nil || link.carried != 3 {
+		t.Errorf("%d pieces are sent, with %v", link.carried, err)
+	}
+}
+
+// A peer that does not read delays no others, and its queue is limited.
+func TestASlowReader(t *testing.T) {
+	longtest.RequireOrRace(t)
+	never, got := make(chan struct{}), make(chan struct{})
+	slow := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-never }))
+	quick := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { got <- struct{}{} }))
+	defer slow.Close()
+	defer quick.Close()
+	defer close(never)
+	s := newNet(t, Config{Self: 1, Peers: map[model.ID]string{2: slow.Listener.Addr().String(), 3: quick.Listener.Addr().String()}})
+	run(t, s)
+	body := make([]byte, 1<<20)
+	for seq := 1; seq <= 64; seq++ {
+		for _, l := range s.links {
+			l.deliver(wire.Message{Seq: seq, Body: body})
+			l.notify()
+		}
+		<-got
+	}
+	l := s.links[0]
+	l.mu.Lock()
+	waiting, bytes, dropped := len(l.waiting), l.bytes, l.dropped
+	l.mu.Unlock()
+	if waiting > maxWaitingBytes>>20 || bytes > maxWaitingBytes || dropped == 0 {
+		t.Errorf("%d messages of %d bytes wait for the slow one, %d were dropped", waiting, bytes, dropped)
+	}
+}
+
+// The response of a server that is no node says nothing about this node's data.
+func TestAnotherServerAtTheAddress(t *testing.T) {
+	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, "<html>Welcome to this web server.</html>") // an error means that the node has ended
+	}))
+	defer other.Close()
+	s := newNet(t, Config{Self: 1, Peers: map[model.ID]string{2: other.Listener.Addr().String()}})
+	run(t, s)
+	<-s.linkTo(2).greeted
+	if s.c.Roster.IsAccused.Load() || s.c.Roster.IsDisputed(2) || s.c.Roster.RunOf(2) != 0 {
+		t.Error("the node takes it for a peer")
+	}
+}
