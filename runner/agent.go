@@ -12,11 +12,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
-	"github.com/caulk-go/caulk/internal/values/patch"
-	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/runner/internal/continuity"
 	"github.com/caulk-go/caulk/runner/internal/link"
-	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/trace"
@@ -55,88 +51,6 @@ type agent struct {
 func newAgent(n *Node) *agent {
 	random := rand.NewPCG(n.c.Faults.Seed, uint64(n.c.Self))
 	return &agent{n: n, Point: tracelog.Point{Agent: n.c.Self}, schedule: timers.NewSchedule(n.node, n.c.durations(), random)}
-}
-
-// begin makes the first step of the agent: it is new, restarts with its persistent state, or has
-// lost its storage.
-//
-// The incarnation is stored before any message contains it, so it is never used twice. A new agent
-// is stored in the state after its first step. hasQueues says that the node has those of its last run.
-func (a *agent) begin(stored store.Record, found bool, start continuity.Start, hasQueues bool) error {
-	n := a.n
-	_, refusal := n.roster.Own()
-	own, err := n.proposeStamp(start)
-	if err != nil {
-		return err
-	}
-	a.Incarnation, a.countdowns = own.Incarnation, timers.NewCountdowns(n.node, n.tick)
-	n.links.Begin(a.Incarnation)
-	a.runs = n.links.Runs()
-	step := tracelog.Step{Move: tracelog.Wipe}
-	restarts := n.node.Persists() && stored.Kept != nil
-	switch {
-	case restarts:
-		step = tracelog.Step{Move: tracelog.Restart, Kept: n.machine.Digest(a.Agent, stored.Kept), Durable: &stored.Durable}
-		a.state = n.machine.States[a.Agent-1].MustDecode(string(stored.Kept))
-	case !found && a.Incarnation == 0:
-		step = machine.Begin(n.c.System.Starts, a.Agent)
-	}
-	endsRefusal := refusal != stamp{} && own.Override > refusal.Override
-	if restarts && (endsRefusal || own.Incarnation > stored.Incarnation+1) {
-		n.reports.AddFault(model.Wipes, "can have lost data, and goes on with an old state")
-	}
-	n.reports.CheckStart(step.Move)
-	n.checkInjected()
-	if step.Move != tracelog.Begin && !hasQueues {
-		n.loseQueues()
-	}
-	persistsOnlyNow := n.node.Persists() && !restarts // an earlier version can have had no persistent state
-	storesMessages := false
-	if !found || persistsOnlyNow {
-		stored, storesMessages, err = a.firstRecord(step)
-		if err != nil {
-			return err
-		}
-	}
-	// A kill before the first commit loses the messages of this step. An agent that sees its incarnation does not send the same ones again.
-	showsIncarnation := step.Move != tracelog.Begin && n.node.Incarnated()
-	if !storesMessages && !showsIncarnation {
-		n.links.SealIfEmpty()
-	}
-	a.durable, a.keptBytes = stored.Durable, len(stored.Kept)
-	if n.node.Persists() {
-		a.kept, err = n.machine.Follow(a.Agent, stored.Kept)
-		if err != nil {
-			return err
-		}
-	}
-	if err := n.store.Save(store.Record{Incarnation: a.Incarnation, Durable: stored.Durable, Kept: stored.Kept}); err != nil {
-		return err
-	}
-	n.roster.Saved(positionOf(a.durable))
-	head := a.head()
-	head.HasQueues = hasQueues
-	if restarts {
-		head.Kept = stored.Kept
-	}
-	if err := n.tracer.begin(head); err != nil {
-		return err
-	}
-	return a.step(step) // the first commit of the loop sends its messages
-}
-
-// firstRecord returns the record of a new agent after its first step, and whether that step sends messages.
-func (a *agent) firstRecord(step tracelog.Step) (r store.Record, sends bool, err error) {
-	step.Point = a.Point
-	o, err := a.n.machine.Execute(&step, nil)
-	if err != nil {
-		return r, false, a.stepError(step, err)
-	}
-	r.Durable = tracelog.Point{Incarnation: a.Incarnation, Seq: 1}
-	if a.n.node.Persists() {
-		r.Kept, err = a.n.machine.Kept(a.Agent, o.After)
-	}
-	return r, len(o.Sent) > 0, err
 }
 
 // head returns the first line of a trace file that starts in the current state.
@@ -237,94 +151,4 @@ func cut(text string) string {
 		return short + "…"
 	}
 	return text
-}
-
-// commit makes all steps durable, and then sends their messages. It writes to the storage only if
-// the persistent state has changed.
-func (a *agent) commit() error {
-	n := a.n
-	hasSteps := a.Seq != a.committed
-	written := n.links.ReviewSeal(hasSteps, a.out)
-	if hasSteps {
-		n.tracer.flush() // first, because the trace must contain every stored step
-		if err := a.persist(); err != nil {
-			return err
-		}
-	}
-	if err := a.saveRoster(); err != nil {
-		return err
-	}
-	written()
-	if !hasSteps {
-		return nil
-	}
-	n.tracer.write(tracelog.Line{Commit: &tracelog.Commit{Point: a.Point, At: time.Now().UnixMicro()}})
-	n.tracer.flush()
-	if n.killed.Err() != nil {
-		return nil
-	}
-	a.committed = a.Seq
-	n.vitals.steps.Store(int64(a.Seq))
-	for _, m := range a.out {
-		n.deliver(m)
-	}
-	n.links.Flush()
-	a.out = nil
-	return nil
-}
-
-// persist saves what has changed in the persistent state, and publishes the size of the state.
-func (a *agent) persist() error {
-	n := a.n
-	if a.kept == nil {
-		n.vitals.stateBytes.Store(int64(len(a.encoded())))
-		return nil
-	}
-	state, done := a.stateToPersist()
-	change, err := a.kept.Update(state)
-	done()
-	if err != nil {
-		return err
-	}
-	n.vitals.stateBytes.Store(int64(a.kept.SizeOf(state)))
-	if change == nil {
-		return nil
-	}
-	began := time.Now()
-	if err := n.store.SaveChange(store.Record{Incarnation: a.Incarnation, Durable: a.Point}, change, a.kept); err != nil {
-		return err
-	}
-	a.durable, a.keptBytes = a.Point, change.Size()
-	n.roster.Saved(positionOf(a.durable))
-	n.vitals.commits.Add(1)
-	n.vitals.saving.Add(int64(time.Since(began)))
-	return nil
-}
-
-// saveRoster saves the roster with an unchanged state, if a peer has started since it was last saved.
-func (a *agent) saveRoster() error {
-	r := store.Record{Incarnation: a.Incarnation, Durable: a.durable}
-	switch {
-	case !a.n.roster.IsUnsaved.Load():
-		return nil
-	case a.kept == nil:
-		return a.n.store.Save(r)
-	}
-	var same patch.Patch
-	same.Copy(0, a.keptBytes)
-	return a.n.store.SaveChange(r, &same, a.kept)
-}
-
-// deliver sends a message to an agent, possibly this one, or to a client.
-func (n *Node) deliver(m wire.Message) {
-	switch {
-	case m.To == n.c.Self:
-		n.links.Send(m)
-	case n.c.System.Has(m.To) == nil:
-		for _, m.Due = range n.faults[m.To].copies(time.Now()) {
-			n.links.Send(m)
-		}
-	default:
-		n.routeAnswer(m)
-	}
 }

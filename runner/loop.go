@@ -53,11 +53,38 @@ func (a *agent) run() error {
 	}
 }
 
-// batch makes the steps that wait, up to the maximum for one commit, commits them, and answers
-// their requests. It returns false if there was nothing to do.
+// batch is one round of the loop: it makes steps, commits them, and sends their messages.
+// It returns false if there was nothing to do.
 func (a *agent) batch() (worked bool, err error) {
 	n := a.n
 	defer n.vitals.busySince.Store(nil)
+	worked, err = a.makeSteps()
+	if err != nil {
+		return true, err
+	}
+	n.vitals.begin()
+	if n.roster.IsAccused.Load() { // before the commit, because the packet that has shown it can have caused a step
+		worked = true
+		if err := a.remedyLoss(); err != nil {
+			return true, err
+		}
+	}
+	if err := a.commit(); err != nil || n.killed.Err() != nil {
+		return true, err
+	}
+	a.send()
+	if a.halted {
+		return true, &AgentError{Point: a.Point, Halted: true, Reason: "the agent has halted in state " + abridge(a.state)}
+	}
+	if w := n.tracer.writer; w != nil && w.Full() {
+		n.tracer.do(func(w *tracelog.Writer) error { return w.Begin(a.head()) })
+	}
+	return worked, nil
+}
+
+// makeSteps makes the steps that wait, up to the maximum for one commit.
+func (a *agent) makeSteps() (worked bool, err error) {
+	n := a.n
 	deadline := time.Now().Add(a.schedule.ShortestTimer() / batchesPerTimer)
 	for i := 0; i < maxSteps && a.mayStep(); i++ {
 		n.vitals.begin()
@@ -70,37 +97,12 @@ func (a *agent) batch() (worked bool, err error) {
 			break
 		}
 	}
-	n.vitals.begin()
-	if n.roster.IsAccused.Load() { // before the commit, because the packet that has shown it can have caused a step
-		worked = true
-		if err := a.remedyLoss(); err != nil {
-			return true, err
-		}
-	}
-	if err := a.commit(); err != nil || n.killed.Err() != nil {
-		return true, err
-	}
-	a.answer(nil)
-	if a.halted {
-		return true, &AgentError{Point: a.Point, Halted: true, Reason: "the agent has halted in state " + abridge(a.state)}
-	}
-	if w := n.tracer.writer; w != nil && w.Full() {
-		n.tracer.do(func(w *tracelog.Writer) error { return w.Begin(a.head()) })
-	}
 	return worked, nil
 }
 
 func (a *agent) mayStep() bool {
 	n := a.n
 	return n.stopping.Err() == nil && !a.halted && !n.roster.IsAccused.Load() && n.waitError() == nil
-}
-
-// answer answers the requests of a batch. An error means that their steps have no effect.
-func (a *agent) answer(err error) {
-	for _, answer := range a.answers {
-		answer(err)
-	}
-	a.answers = nil
 }
 
 // idleTime returns the time until a countdown, a timer or a pause ends, or a seal is due.

@@ -205,11 +205,6 @@ func (a *agent) retire(refusal stamp, err error) error {
 	return cmp.Or(a.n.store.Save(a.stored()), err)
 }
 
-// stored returns the last record of an agent with persistent state.
-func (a *agent) stored() store.Record {
-	return store.Record{Incarnation: a.Incarnation, Durable: a.durable, Kept: a.kept.Encode()}
-}
-
 // beginAgain begins a new incarnation with a record, or with a fresh state.
 func (a *agent) beginAgain(stored store.Record, found bool, start continuity.Start) error {
 	n := a.n

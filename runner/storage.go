@@ -36,14 +36,3 @@ func (n *Node) openStorage() (r store.Record, found bool, err error) {
 	}
 	return n.store.Open(c.Data, DiskName)
 }
-
-// saveAtStop stores the queues of a node whose goroutines have ended, in a form that earlier releases can read.
-func (a *agent) saveAtStop() error {
-	if a.n.links.KeepsQueues() {
-		a.n.links.ProposeSeal()
-		if err := a.saveRoster(); err != nil {
-			return err
-		}
-	}
-	return a.n.store.Compact()
-}
