@@ -55,17 +55,9 @@ func (a *agent) begin(stored store.Record, found bool, start continuity.Start, h
 	if !storesMessages && !showsIncarnation {
 		n.links.SealIfEmpty()
 	}
-	a.durable, a.keptBytes = stored.Durable, len(stored.Kept)
-	if n.node.Persists() {
-		a.kept, err = n.machine.Follow(a.Agent, stored.Kept)
-		if err != nil {
-			return err
-		}
-	}
-	if err := n.store.Save(store.Record{Incarnation: a.Incarnation, Durable: stored.Durable, Kept: stored.Kept}); err != nil {
+	if err := a.saveIncarnation(stored); err != nil {
 		return err
 	}
-	n.roster.Saved(positionOf(a.durable))
 	head := a.head()
 	head.HasQueues = hasQueues
 	if restarts {
@@ -75,6 +67,23 @@ func (a *agent) begin(stored store.Record, found bool, start continuity.Start, h
 		return err
 	}
 	return a.step(step) // the first commit of the loop sends its messages
+}
+
+// saveIncarnation makes the first write of a run: the given record, with the new incarnation.
+func (a *agent) saveIncarnation(r store.Record) (err error) {
+	n := a.n
+	a.durable, a.keptBytes = r.Durable, len(r.Kept)
+	if n.node.Persists() {
+		a.kept, err = n.machine.Follow(a.Agent, r.Kept)
+		if err != nil {
+			return err
+		}
+	}
+	if err := n.store.Save(store.Record{Incarnation: a.Incarnation, Durable: r.Durable, Kept: r.Kept}); err != nil {
+		return err
+	}
+	n.roster.Saved(positionOf(a.durable))
+	return nil
 }
 
 // firstRecord returns the record of a new agent after its first step, and whether that step sends messages.
