@@ -84,7 +84,7 @@ func (a *agent) stateDigest() string {
 // machine.ErrDisabled if an own action is not possible, and then changes nothing. All other errors
 // end the node.
 func (a *agent) step(s tracelog.Step) error {
-	s.Point, s.At = a.Point, time.Now().UnixMicro()
+	s.Point, s.At = a.Point, a.countdowns.Clock().UnixMicro()
 	s.Seq++
 	before := a.state
 	if s.Move == tracelog.Act {

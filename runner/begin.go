@@ -4,6 +4,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
+	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -13,8 +14,8 @@ import (
 // lost its storage.
 //
 // The incarnation is stored before any message contains it, so it is never used twice. A new agent
-// is stored in the state after its first step. hasQueues says that the node has those of its last run.
-func (a *agent) begin(stored store.Record, found bool, start continuity.Start, hasQueues bool) error {
+// is stored in the state after its first step.
+func (a *agent) begin(stored store.Record, found bool, start continuity.Start, restored link.Restored) error {
 	n := a.n
 	_, refusal := n.roster.Own()
 	own, err := n.proposeStamp(start)
@@ -39,8 +40,8 @@ func (a *agent) begin(stored store.Record, found bool, start continuity.Start, h
 	}
 	n.reports.CheckStart(step.Move)
 	n.checkInjected()
-	if step.Move != tracelog.Begin && !hasQueues {
-		n.loseQueues()
+	if step.Move != tracelog.Begin {
+		n.acceptLoss(restored)
 	}
 	persistsOnlyNow := n.node.Persists() && !restarts // an earlier version can have had no persistent state
 	storesMessages := false
@@ -52,14 +53,12 @@ func (a *agent) begin(stored store.Record, found bool, start continuity.Start, h
 	}
 	// A kill before the first commit loses the messages of this step. An agent that sees its incarnation does not send the same ones again.
 	showsIncarnation := step.Move != tracelog.Begin && n.node.Incarnated()
-	if !storesMessages && !showsIncarnation {
-		n.links.SealIfEmpty()
-	}
+	n.links.Review(storesMessages || showsIncarnation, nil)
 	if err := a.saveIncarnation(stored); err != nil {
 		return err
 	}
 	head := a.head()
-	head.HasQueues = hasQueues
+	head.HasQueues = restored.HasQueues
 	if restarts {
 		head.Kept = stored.Kept
 	}
@@ -82,6 +81,7 @@ func (a *agent) saveIncarnation(r store.Record) (err error) {
 	if err := n.store.Save(store.Record{Incarnation: a.Incarnation, Durable: r.Durable, Kept: r.Kept}); err != nil {
 		return err
 	}
+	n.links.Committed()
 	n.roster.Saved(positionOf(a.durable))
 	return nil
 }

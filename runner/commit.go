@@ -3,6 +3,7 @@ package runner
 import (
 	"time"
 
+	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/internal/values/patch"
 	"github.com/caulk-go/caulk/runner/internal/store"
 	"github.com/caulk-go/caulk/runner/internal/wire"
@@ -13,7 +14,7 @@ import (
 func (a *agent) commit() error {
 	n := a.n
 	hasSteps := a.Seq != a.committed
-	written := n.links.ReviewSeal(hasSteps, a.out)
+	n.links.Review(hasSteps, a.out)
 	if hasSteps {
 		n.tracer.flush() // first, because the trace must contain every stored step
 		if err := a.persist(); err != nil {
@@ -23,7 +24,7 @@ func (a *agent) commit() error {
 	if err := a.saveRoster(); err != nil {
 		return err
 	}
-	written()
+	n.links.Committed()
 	if hasSteps {
 		n.tracer.write(tracelog.Line{Commit: &tracelog.Commit{Point: a.Point, At: time.Now().UnixMicro()}})
 		n.tracer.flush()
@@ -59,7 +60,7 @@ func (a *agent) persist() error {
 	return nil
 }
 
-// saveRoster saves the roster with an unchanged state, if a peer has started since it was last saved.
+// saveRoster saves the roster with an unchanged state, if it or the links need a write.
 func (a *agent) saveRoster() error {
 	r := store.Record{Incarnation: a.Incarnation, Durable: a.durable}
 	switch {
@@ -73,20 +74,34 @@ func (a *agent) saveRoster() error {
 	return a.n.store.SaveChange(r, &same, a.kept)
 }
 
-// saveAtStop stores the queues of a node whose goroutines have ended, in a form that earlier releases can read.
+// saveAtStop stores the queues of a node whose goroutines have ended. It writes the record whole,
+// so that earlier releases can read it. The state is durable already, so a failure is an error only
+// if it loses messages that the system needs.
 func (a *agent) saveAtStop() error {
-	if a.n.links.KeepsQueues() {
-		a.n.links.ProposeSeal()
-		if err := a.saveRoster(); err != nil {
-			return err
-		}
+	n := a.n
+	hasMessages := false
+	switch {
+	case n.links.KeepsQueues():
+		hasMessages = n.links.Seal()
+	case !n.store.HasJournal():
+		return nil
 	}
-	return a.n.store.Compact()
+	err := n.store.Save(a.stored())
+	needsMessages := hasMessages && !unchecked.AllowsLoss(&n.c.System)
+	if err == nil || needsMessages {
+		return err
+	}
+	n.log.Printf("the last write has failed, so the next start can be as after a kill: %v", err)
+	return nil
 }
 
-// stored returns the last record of an agent with persistent state.
+// stored returns the last record of the agent.
 func (a *agent) stored() store.Record {
-	return store.Record{Incarnation: a.Incarnation, Durable: a.durable, Kept: a.kept.Encode()}
+	r := store.Record{Incarnation: a.Incarnation, Durable: a.durable}
+	if a.kept != nil {
+		r.Kept = a.kept.Encode()
+	}
+	return r
 }
 
 // send lets the messages and answers of the committed steps leave the node.

@@ -21,7 +21,7 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
-// These tests have a Transport of the user. Package conformance has many more runs, with HTTP.
+// These tests have a Transport of the user. Package conformance has many more runs.
 
 // courier passes each word of a client to the other agent, and lists those that it gets from there. It answers "ping" with "pong".
 type courier struct{}
@@ -54,6 +54,7 @@ type pair struct {
 	sys   model.System
 	nodes wires
 	disks [3]Storage
+	data  [3]string // in place of a disk
 	log   lines
 
 	mu     sync.Mutex
@@ -102,7 +103,7 @@ func inPair(t *testing.T, network model.Network, agent model.Node, test func(p *
 }
 
 func (p *pair) start(id model.ID) {
-	n, err := Start(Config{System: p.sys, Self: id, Cluster: "pair", Transport: p, Storage: p.disks[id], Log: p.log.add})
+	n, err := Start(Config{System: p.sys, Self: id, Cluster: "pair", Transport: p, Storage: p.disks[id], Data: p.data[id], Log: p.log.add})
 	if err != nil {
 		p.t.Fatal(err)
 	}

@@ -91,12 +91,18 @@ func (n *Node) describeLoss(own, known stamp, witness model.ID) string {
 // confirmTime lets the nodes of a cluster start one after another without a warning.
 const confirmTime = 5 * time.Second
 
-// warnIfUnconfirmed names the peers that could know of a loss. The node cannot wait for them, because a first start
-// without all peers looks the same.
+// warnIfUnconfirmed names each peer that could know of a loss, once the node has tried to reach it.
+// The node cannot wait for these, because a first start without all peers looks the same.
 func (n *Node) warnIfUnconfirmed() {
-	timers.Sleep(n.stopping, confirmTime, nil)
-	if peers := n.roster.Unconfirmed(); len(peers) > 0 && n.stopping.Err() == nil {
-		n.log.Printf("warning: the agents %v have not confirmed the data of this node yet: if it was emptied or restored, the node can give wrong answers; see \"unconfirmed\" in its status", peers)
+	var named []model.ID
+	isSkipped := func(peer model.ID) bool { return slices.Contains(named, peer) || !n.links.HasTried(peer) }
+	for n.stopping.Err() == nil && len(n.roster.Unconfirmed()) > 0 {
+		timers.Sleep(n.stopping, confirmTime, nil)
+		peers := slices.DeleteFunc(n.roster.Unconfirmed(), isSkipped)
+		if len(peers) > 0 && n.stopping.Err() == nil {
+			n.log.Printf("warning: the agents %v have not confirmed the data of this node yet: if it was emptied or restored, the node can give wrong answers; see \"unconfirmed\" in its status", peers)
+		}
+		named = append(named, peers...)
 	}
 }
 
@@ -187,7 +193,7 @@ func (a *agent) remedyLoss() error {
 	if c.Remedy != continuity.CarryOn {
 		return a.beginAgain(store.Record{}, false, continuity.Start{Override: excuse})
 	}
-	n.loseQueues()
+	n.acceptLoss(link.Restored{})
 	own.Override = excuse
 	n.roster.Propose(own, stamp{})
 	if err := a.saveRoster(); err != nil {
@@ -209,11 +215,10 @@ func (a *agent) retire(refusal stamp, err error) error {
 func (a *agent) beginAgain(stored store.Record, found bool, start continuity.Start) error {
 	n := a.n
 	n.tracer.abandon(a.Agent, a.committed == 0)
-	written := n.links.Clear() // before the stamp changes, because a packet names one incarnation
-	defer written()
+	n.links.Clear()   // before the stamp changes, because a packet names one incarnation
 	a.answer(ErrBusy) // the steps since the last commit are discarded
 	*a = *newAgent(n)
-	return a.begin(stored, found, start, false)
+	return a.begin(stored, found, start, link.Restored{})
 }
 
 func positionOf(p tracelog.Point) continuity.Position {

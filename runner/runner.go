@@ -313,6 +313,9 @@ func (n *Node) Kill() { n.kill() }
 // Wait waits until the node has ended and has released all its resources. It returns nil if the
 // node was stopped or killed. Otherwise, it returns a one-line error: the storage has failed, a peer
 // has shown that it has lost data (see [Config].Incarnation), or an [*AgentError].
+//
+// If a stop cannot store the queues, that is an error only if they have messages, and the system
+// allows no losses.
 func (n *Node) Wait() error {
 	<-n.ended
 	return n.err

@@ -32,7 +32,7 @@ func (n *Node) openStorage() (r store.Record, found bool, err error) {
 	c := &n.c
 	n.store = &store.Store{
 		Machine: n.machine, Self: c.Self, Cluster: c.Cluster, FormerCluster: c.FormerCluster, Incarnation: c.Incarnation,
-		Storage: c.Storage, EncodeRoster: n.roster.Encode, LoadRoster: n.roster.Load, Log: n.log,
+		Storage: c.Storage, EncodeRoster: n.links.Encode, LoadRoster: n.links.Load, Log: n.log,
 	}
 	return n.store.Open(c.Data, DiskName)
 }

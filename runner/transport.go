@@ -21,9 +21,15 @@ import (
 //
 // Errors: if Send returns an error, the node sends the same messages again, after a pause that grows
 // from 20 ms to 1 s. Meanwhile, newer messages are queued; if there are too many, the oldest are
-// dropped. To drop a packet, return nil. If the packet has certainly not arrived, wrap [ErrStopped] or
-// the error of a net.Dial. After any other error, a receiver that was killed meanwhile drops the messages,
-// because it can have had them.
+// dropped. To drop a packet, return nil.
+//
+// Send can return any error, also for a packet that has arrived: the receiver stores which packets
+// it has had. On a bag and on fifo, that costs a write for each commit that follows a packet, even
+// if the agent's persistent state is unchanged.
+//
+// Only a receiver that has lost its storage depends on the error. [ErrStopped] and the error of a
+// net.Dial claim that the packet has not arrived, so it takes the messages, and reports a possible
+// duplicate in [Status].Unchecked. After any other error, it drops them, and reports a loss.
 //
 // Blocking: Send can block. This delays only messages to the same receiver. It must return soon
 // after ctx is done, which means that the node has ended; the packet is then lost.

@@ -7,6 +7,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/reports"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -21,8 +22,8 @@ func (n *Node) checkInjected() {
 	if n.c.Faults.Drop > 0 || hasUncheckedCuts {
 		n.reports.CheckLoss("the injected faults lose messages")
 	}
-	if n.c.Faults.Duplicate > 0 && sys.Network == model.Bag && sys.Budgets[model.Duplicates] == 0 {
-		n.reports.Exceed(model.Duplicates, "the injected faults duplicate messages", "--max-duplicates 1")
+	if n.c.Faults.Duplicate > 0 {
+		n.reports.CheckDuplicate("the injected faults duplicate messages")
 	}
 }
 
@@ -57,10 +58,12 @@ func (n *Node) logAssumptions() {
 	}
 }
 
-// loseQueues records that the node does not have the queues of its last run, nor the numbers of the packets that this has received.
-func (n *Node) loseQueues() {
-	n.inbox.Forget()
-	if n.c.System.Network != model.TCP && len(n.peers) > 0 { // on tcp, the model loses them too
+// acceptLoss records and reports what the node lacks of its last run.
+func (n *Node) acceptLoss(kept link.Restored) {
+	if !kept.HasNumbers {
+		n.inbox.Forget()
+	}
+	if !kept.HasQueues && n.c.System.Network != model.TCP && len(n.peers) > 0 { // on tcp, the model loses them too
 		n.reports.CheckLoss(fmt.Sprintf("agent %d has started without the queues of its last run, so messages can have been lost", n.c.Self))
 	}
 }

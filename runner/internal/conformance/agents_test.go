@@ -2,19 +2,28 @@ package conformance
 
 import (
 	"math/rand/v2"
+	"time"
 
 	"github.com/caulk-go/caulk/model"
 )
 
 const agents = 3
 
+// The countdown of each agent lasts so many ticks.
+const (
+	ticks = 2
+	tick  = 100 * time.Millisecond
+)
+
+const expires = "expire"
+
 // randomSystem returns random agents on a random network, with random faults.
-func randomSystem() model.System {
+func randomSystem(hasCountdowns bool) model.System {
 	sys := model.System{Name: "random", Network: pick(model.Bag, model.Set, model.Fifo, model.TCP), Lossy: oneIn(4), Budgets: map[model.Budget]int{}}
 	for _, id := range model.IDs(agents) {
-		node := model.Of(durable{volatile{rand.Uint64()}})
+		node := model.Of(durable{volatile{rand.Uint64(), hasCountdowns}})
 		if oneIn(8) {
-			node = model.Of(volatile{rand.Uint64()})
+			node = model.Of(volatile{rand.Uint64(), hasCountdowns})
 		}
 		sys.Agents = append(sys.Agents, node)
 		if node.Persists() && !oneIn(10) {
@@ -41,13 +50,19 @@ func oneIn(n int) bool { return rand.IntN(n) == 0 }
 func pick[T any](values ...T) T { return values[rand.IntN(len(values))] }
 
 // volatile is an agent whose handlers are random functions, which its seed determines.
-type volatile struct{ seed uint64 }
+type volatile struct {
+	seed            uint64
+	startsCountdown bool
+}
 
 type state struct {
 	Self     model.ID
 	Kept     uint64 // a hash of some events; only it and Self are on disk
 	Seen     uint64 // a hash of all events
 	IsClosed bool   // the agent accepts no message until a timer expires
+
+	Countdown model.Countdown
+	Hops      int // of the message that its expiry sends
 }
 
 // note is a message. Its receiver can send others with one hop less.
@@ -66,6 +81,15 @@ func (v volatile) react(s state, cause model.ID, event note) (state, []message) 
 		s.Kept = rng.Uint64()
 	}
 	s.IsClosed = s.IsClosed || rng.IntN(8) == 0
+	switch rng.IntN(6) {
+	case 0:
+		s.Countdown.Stop()
+	case 1, 2:
+		if v.startsCountdown && event.Hops > 0 {
+			s.Countdown.Start()
+			s.Hops = event.Hops - 1
+		}
+	}
 	var sent []message
 	for count := rng.IntN(3); event.Hops > 0 && count > 0; count-- {
 		to := model.ID(1 + rng.IntN(agents))
@@ -78,7 +102,9 @@ func (v volatile) react(s state, cause model.ID, event note) (state, []message) 
 }
 
 func (v volatile) Fresh(self model.ID, _ []model.ID, _ int) (state, []message) {
-	return v.react(state{Self: self}, self, note{Hops: 1})
+	s, sent := v.react(state{Self: self}, self, note{Hops: 1})
+	s.Countdown.Stop() // the agents of the model begin at once, and real nodes do not
+	return s, sent
 }
 
 func (volatile) Accepts(s state, _ message) bool { return !s.IsClosed }
@@ -96,7 +122,20 @@ func (v volatile) Actions() []model.Action[state, note] {
 			s.IsClosed = false
 			return s, nil, wasClosed
 		}},
+		model.Expiry(expires, ticks, func(s *state) *model.Countdown { return &s.Countdown }, expire),
 	}
+}
+
+// expire does only what a restart undoes. The model's restart takes no time, so its agent has an
+// expiry while the real node is down.
+func expire(s state) (state, []message) {
+	s.Seen++
+	sent := []message{{To: s.Self, Body: note{s.Hops, s.Seen}}}
+	if s.Hops > 0 {
+		s.Hops--
+		s.Countdown.Start()
+	}
+	return s, sent
 }
 
 // durable is volatile with a disk.

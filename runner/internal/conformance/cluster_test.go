@@ -20,11 +20,15 @@ type cluster struct {
 	sys   model.System
 	sites [agents + 1]site // by ID
 
+	hasCountdowns bool
+	hasBroker     bool // it is the nodes' Transport, in place of HTTP
+
 	reports []string          // the lines of the logs about unchecked faults
 	traces  map[string][]byte // by file name
 
 	restarts, wipes map[model.ID]int
 	hasLostQueues   bool // a process was killed while it can have had messages, or a disk was wiped
+	hasLostNumbers  bool // a disk was wiped
 	hasSettled      bool // no message is on its way, so a kill loses none
 }
 
@@ -35,6 +39,7 @@ type site struct {
 	incarnation int       // for the next start, after a wipe
 	isRunning   bool      // its last process has not stopped cleanly
 	muteUntil   time.Time // until then, the connections break in place of each response
+	mailbox     mailbox
 }
 
 // disk is a runner.Storage. A write takes time, and a crash can come before or after it has taken effect.
@@ -54,25 +59,33 @@ const traceFolder = "trace"
 // start starts the process of a node.
 func (c *cluster) start(n *sim.Node) (*runner.Node, error) {
 	if c.sys.Agents == nil {
-		c.sys = randomSystem()
+		c.sys, c.hasBroker = randomSystem(c.hasCountdowns), oneIn(2)
 	}
 	id, s := model.ID(n.ID), &c.sites[n.ID]
 	c.countStart(id)
-	l, err := net.Listen("tcp", n.IP+":7000")
-	if err != nil {
-		return nil, err
-	}
-	node, err := runner.Start(runner.Config{
-		System: c.sys, Self: id, Cluster: "random", Listener: mutedListener{l, s}, Peers: map[model.ID]string{1: "node1:7000", 2: "node2:7000", 3: "node3:7000"},
-		Storage: &s.disk, Incarnation: s.incarnation, Trace: traceFolder, Timer: 100 * time.Millisecond, Explore: explore,
+	config := runner.Config{
+		System: c.sys, Self: id, Cluster: "random", Transport: broker{c},
+		Storage: &s.disk, Incarnation: s.incarnation, Trace: traceFolder, Timer: tick, Explore: explore,
 		Log: func(line string) {
 			fmt.Println(line)
 			if strings.Contains(line, explore) {
 				c.reports = append(c.reports, line)
 			}
 		},
-	})
+	}
+	if !c.hasBroker {
+		l, err := net.Listen("tcp", n.IP+":7000")
+		if err != nil {
+			return nil, err
+		}
+		config.Transport, config.Listener = nil, mutedListener{l, s}
+		config.Peers = map[model.ID]string{1: "node1:7000", 2: "node2:7000", 3: "node3:7000"}
+	}
+	node, err := runner.Start(config)
 	s.incarnation = 0
+	if err == nil && c.hasBroker {
+		go s.mailbox.deliverTo(node)
+	}
 	return node, err
 }
 
@@ -82,7 +95,10 @@ const explore = "EXPLORE"
 // countStart records the fault that the start of a process is.
 func (c *cluster) countStart(id model.ID) {
 	s := &c.sites[id]
-	c.hasLostQueues = c.hasLostQueues || s.isRunning && !c.hasSettled || s.incarnation > 0
+	hasQuietSeal := c.hasSettled && !c.hasBroker
+	isKilledWithoutSeal := s.isRunning && !hasQuietSeal
+	c.hasLostQueues = c.hasLostQueues || isKilledWithoutSeal || s.incarnation > 0
+	c.hasLostNumbers = c.hasLostNumbers || s.incarnation > 0
 	switch {
 	case s.starts == 0:
 	case s.incarnation > 0 && s.disk.record == nil, !c.sys.Node(id).Persists():
@@ -126,19 +142,23 @@ func poke(node *runner.Node) {
 }
 
 // settle waits until no node has made a step or has had a message to send for a while.
-func settle(nodes *sim.Servers[*runner.Node]) error {
+func (c *cluster) settle(nodes *sim.Servers[*runner.Node]) error {
 	const while = 1500 * time.Millisecond
 	var steps [2]int
 	for i := range steps {
 		elapse(time.Duration(i) * while)
-		err := nodes.Each(func(_ *sim.Node, node *runner.Node) error {
+		err := nodes.Each(func(n *sim.Node, node *runner.Node) error {
+			if len(c.sites[n.ID].mailbox.waiting) > 0 {
+				return errors.New("its mailbox has packets")
+			}
 			s, err := node.Status(context.Background())
 			if err != nil {
 				return err
 			}
 			steps[i] += s.Steps
 			for _, peer := range s.Peers {
-				if peer.Waiting > 0 || !peer.Connected {
+				isReached := peer.Connected || c.hasBroker // a Transport gets no greetings
+				if peer.Waiting > 0 || !isReached {
 					return fmt.Errorf("it does not reach agent %d", peer.Agent)
 				}
 			}

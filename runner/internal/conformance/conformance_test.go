@@ -18,12 +18,19 @@ import (
 	"github.com/caulk-go/caulk/validate"
 )
 
-func TestNodesConform(t *testing.T) {
+func TestNodesConform(t *testing.T) { conform(t, false) }
+
+func TestCountdownsConform(t *testing.T) { conform(t, true) }
+
+func conform(t *testing.T, hasCountdowns bool) {
 	// A power failure can cut a trace. It is a crash to the node, whose Storage outlasts both.
-	options := sim.Options{Executions: longtest.Scale(300, 10_000), Duration: 3 * time.Second, Without: sim.PowerFailures}
+	options := sim.Options{Executions: longtest.Scale(200, 5_000), Duration: 3 * time.Second, Without: sim.PowerFailures}
+	if hasCountdowns { // the replay takes its ticks from the nodes' clocks
+		options.Without |= sim.Drifts
+	}
 	dir := t.TempDir()
 	sim.Check(t, options, func(w *sim.World) {
-		c := &cluster{traces: map[string][]byte{}, restarts: map[model.ID]int{}, wipes: map[model.ID]int{}}
+		c := &cluster{hasCountdowns: hasCountdowns, traces: map[string][]byte{}, restarts: map[model.ID]int{}, wipes: map[model.ID]int{}}
 		nodes := sim.Start(w, agents, c.start)
 		c.addActions(w, nodes)
 		c.addEnding(w, nodes)
@@ -55,16 +62,22 @@ func (c *cluster) addActions(w *sim.World, nodes *sim.Servers[*runner.Node]) {
 // addEnding lets the nodes deliver all messages. It then kills one, which loses none.
 func (c *cluster) addEnding(w *sim.World, nodes *sim.Servers[*runner.Node]) {
 	reported, silent := w.Sometimes("a node reports a fault"), w.Sometimes("no node reports a fault")
-	w.Eventually("the nodes settle", func() error { return settle(nodes) })
+	withBroker, withHTTP := w.Sometimes("the nodes have a broker"), w.Sometimes("the nodes have HTTP")
+	w.Eventually("the nodes settle", func() error { return c.settle(nodes) })
 	w.Eventually("they settle after a kill", func() error {
 		if !c.hasSettled {
 			c.hasSettled = true
 			pick(nodes.Nodes()...).Restart()
 		}
-		return settle(nodes)
+		return c.settle(nodes)
 	})
 	w.Eventually("they have traces", func() error {
-		w.Note("the system has %s", describe(&c.sys))
+		w.Note("the system has %s, and a broker: %t", describe(&c.sys), c.hasBroker)
+		if c.hasBroker {
+			withBroker()
+		} else {
+			withHTTP()
+		}
 		if len(c.reports) > 0 {
 			reported()
 		} else {
@@ -97,6 +110,9 @@ func (c *cluster) checkReports() error {
 		"--restart": exceeds(c.restarts, c.sys.Restart, model.Restarts),
 		"--wipe":    exceeds(c.wipes, c.sys.Wipe, model.Wipes),
 		"--lossy":   c.hasLostQueues && !allowsLostQueues,
+
+		"--max-duplicates": c.hasLostNumbers && c.hasBroker && c.sys.Network == model.Bag,
+		"--network":        c.hasLostNumbers && c.hasBroker && c.sys.Network == model.Fifo,
 	}
 	for _, report := range c.reports {
 		if !isUnchecked[flagsOf(report)[0]] {
@@ -134,6 +150,8 @@ func (c *cluster) reportedSystem() *model.System {
 		case "--lossy":
 			sys.Lossy = true
 			delete(sys.Budgets, model.Drops)
+		case "--max-duplicates", "--network":
+			sys.Network = model.Set // it has any number of duplicates
 		}
 	}
 	return &sys

@@ -46,7 +46,7 @@ func replay(sys *model.System, dir string) error {
 	if err != nil {
 		return err
 	}
-	if !r.search(start, [agents]int{}, 0) {
+	if !r.search(moment{State: start}, [agents]int{}, 0) {
 		return r.obstacle
 	}
 	return nil
@@ -99,8 +99,8 @@ type replayer struct {
 }
 
 // search tries the next step of each agent, in the order of their clocks. made counts the steps of each agent so far.
-func (r *replayer) search(st stepper.State, made [agents]int, depth int) bool {
-	key := fmt.Sprint(made, st.Envelopes())
+func (r *replayer) search(st moment, made [agents]int, depth int) bool {
+	key := fmt.Sprint(made, st.ticks, st.Envelopes())
 	if r.visited[key] {
 		return false
 	}
@@ -108,17 +108,20 @@ func (r *replayer) search(st stepper.State, made [agents]int, depth int) bool {
 	next := map[int]tracelog.Step{}
 	for i, steps := range r.steps {
 		if made[i] < len(steps) {
-			next[i] = steps[made[i]]
+			next[i] = st.dated(steps[made[i]])
 		}
 	}
 	if len(next) == 0 {
-		err := r.checkEnd(st)
+		err := r.checkEnd(st.State)
 		r.note(depth, err)
 		return err == nil
 	}
 	byTime := func(a, b int) int { return cmp.Or(cmp.Compare(next[a].At, next[b].At), a-b) }
 	for _, i := range slices.SortedFunc(maps.Keys(next), byTime) {
-		after, err := r.make(st, next[i])
+		after, err := r.await(st, next[i], next)
+		if err == nil {
+			after, err = r.make(after, next[i])
+		}
 		if err != nil {
 			r.note(depth, fmt.Errorf("%+v, a %s: %w", next[i].Point, next[i].Move, err))
 			continue
@@ -143,21 +146,21 @@ func (r *replayer) note(depth int, obstacle error) {
 }
 
 // make makes the move of the model that a step is.
-func (r *replayer) make(st stepper.State, step tracelog.Step) (_ stepper.State, err error) {
+func (r *replayer) make(st moment, step tracelog.Step) (_ moment, err error) {
 	var envelope *call.Envelope
 	if m := step.Message; m != nil {
-		st, envelope, err = r.bringForward(st, step.Agent, m)
+		st.State, envelope, err = r.bringForward(st.State, step.Agent, m)
 		if err != nil {
 			return st, err
 		}
 	}
 	kind, _ := model.ParseMoveKind(step.Move)
-	choices, err := r.Make(st, kind, step.Agent, envelope)
+	choices, err := r.Make(st.State, kind, step.Agent, envelope)
 	for _, c := range choices {
 		after := r.machine.AppendState(nil, step.Agent, r.Local(c.Next, step.Agent).State)
 		hasResult := step.After == "" || step.After == r.machine.Digest(step.Agent, after)
 		if c.Move.Action == step.Action && hasResult {
-			return c.Next, nil
+			return st.after(step, c), nil
 		}
 	}
 	return st, cmp.Or(err, fmt.Errorf("none of the model's %d moves has its result", len(choices)))

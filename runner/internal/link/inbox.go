@@ -1,11 +1,11 @@
 package link
 
 import (
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/delivery"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -50,21 +50,13 @@ type Inbox struct {
 
 	Wake chan struct{} // has a token if there are new events
 
-	hasArrival bool          // a message of a peer has arrived since takeArrival
-	held       chan struct{} // while the storage has a seal; it is closed when that is removed
+	seal delivery.Seal // is here because it must change together with the queues
+	held chan struct{} // is closed when the stored seal is removed; nil if no packet waits for that
 }
 
 type sender struct {
 	queue[Event]
-	lastPacket
-	isHeld bool // messages have arrived under a seal
-}
-
-// lastPacket is what a node remembers of the packets of a peer.
-type lastPacket struct {
-	Incarnation int  `json:"incarnation"`
-	Number      int  `json:"number"`
-	IsUncertain bool `json:"uncertain,omitempty"` // an earlier run can have received later packets
+	delivery.Receiver
 }
 
 func newInbox(sys *model.System) *Inbox {
@@ -73,46 +65,40 @@ func newInbox(sys *model.System) *Inbox {
 
 // receipt says what has become of a packet.
 type receipt struct {
-	isNew      bool // it is neither a repetition nor late
-	isDoubtful bool // an earlier run can have had it, so its messages are dropped
-	hasGap     bool // an earlier packet with messages has not arrived
-	dropped    int  // messages that are lost
+	from      model.ID
+	fate      delivery.Fate
+	hasGap    bool
+	displaced int             // older messages that were dropped to make room
+	held      <-chan struct{} // is closed when the packet may be confirmed; nil: it may be now
 }
 
-// receive adds the messages of a packet, unless a newer packet has arrived. A node that has lost its disk can use an
-// incarnation again, but the numbers of its packets always grow.
-func (b *Inbox) receive(h arrival, events ...Event) (r receipt) {
+// receive adds the messages of a packet, if package delivery says so.
+func (b *Inbox) receive(from model.ID, p delivery.Packet, run delivery.Run, events ...Event) receipt {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	s := &b.senders[h.From-1]
-	if h.Incarnation <= s.Incarnation && h.Number <= s.Number {
-		if h.Number < s.Number && !h.Link.IsKnown { // otherwise it is a late copy, or has left a gap
-			r.dropped = len(events)
-		}
+	s, r := &b.senders[from-1], receipt{from: from}
+	s.Receiver, r.fate, r.hasGap = s.Receive(p, run)
+	if len(events) == 0 {
 		return r
 	}
-	isFirstSinceLoss := s.IsUncertain && s.Number == 0
-	r = receipt{isNew: true, hasGap: h.Link.Previous > s.Number && !isFirstSinceLoss}
-	// The sender has finished all earlier packets before it addresses this run.
-	s.lastPacket = lastPacket{h.Incarnation, h.Number, s.IsUncertain && !h.isToThisRun}
-	if s.IsUncertain && h.mayBeSeen {
-		r.isDoubtful, r.dropped = true, len(events)
-		return r
+	b.seal = b.seal.Arrive()
+	if b.seal.MayBeStored && b.held == nil {
+		b.held = make(chan struct{})
 	}
-	if len(events) > 0 {
-		b.hasArrival, s.isHeld = true, b.held != nil
+	r.held = b.held
+	if r.fate == delivery.Taken || r.fate == delivery.Believed {
+		r.displaced = s.add(events...)
 	}
-	r.dropped = b.add(s, events)
+	timers.Wake(b.Wake)
 	return r
 }
 
-// add appends events to a queue, and returns how many it has dropped to make room. The caller holds the lock.
-func (b *Inbox) add(s *sender, events []Event) (dropped int) {
+// add appends events to a queue, and returns how many it has dropped to make room.
+func (s *sender) add(events ...Event) (dropped int) {
 	for _, e := range events {
 		s.insert(len(s.waiting), e)
 		dropped += s.trim()
 	}
-	timers.Wake(b.Wake)
 	return dropped
 }
 
@@ -120,7 +106,8 @@ func (b *Inbox) add(s *sender, events []Event) (dropped int) {
 func (b *Inbox) loopBack(e Event) (dropped int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.add(&b.senders[e.Step.Message.From-1], []Event{e})
+	timers.Wake(b.Wake)
+	return b.senders[e.Step.Message.From-1].add(e)
 }
 
 // clear removes the messages of a sender.
@@ -137,69 +124,6 @@ func (b *Inbox) Forget() {
 	for i := range b.senders {
 		b.senders[i].IsUncertain = true
 	}
-}
-
-// sealed returns the messages of a peer, and its last packet.
-func (b *Inbox) sealed(from model.ID) sealedSender {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	s := sealedSender{lastPacket: b.senders[from-1].lastPacket}
-	for _, e := range b.senders[from-1].waiting {
-		s.Waiting = append(s.Waiting, sealedMessage{*e.Step.Message.Ref, e.Step.Message.Body})
-	}
-	return s
-}
-
-// restore is the inverse of sealed.
-func (b *Inbox) restore(from model.ID, last lastPacket, events []Event) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.senders[from-1].lastPacket = last
-	b.hasArrival = b.hasArrival || len(events) > 0
-	b.add(&b.senders[from-1], events)
-}
-
-// takeArrival reports whether a message of a peer has arrived since its last call.
-func (b *Inbox) takeArrival() bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	hasArrival := b.hasArrival
-	b.hasArrival = false
-	return hasArrival
-}
-
-// holdIfEmpty holds back the confirmations of packets until release, unless it already does, or a message of an agent waits.
-func (b *Inbox) holdIfEmpty() (isHeld bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	hasMessages := func(s sender) bool { return len(s.waiting) > 0 }
-	if b.held != nil || slices.ContainsFunc(b.senders[:len(b.senders)-1], hasMessages) {
-		return false
-	}
-	b.held = make(chan struct{})
-	return true
-}
-
-func (b *Inbox) release() {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.held != nil {
-		close(b.held)
-	}
-	b.held = nil
-	for i := range b.senders {
-		b.senders[i].isHeld = false
-	}
-}
-
-// holding returns a channel that is closed when the packets of a peer may be confirmed, or nil if they may be now.
-func (b *Inbox) holding(from model.ID) <-chan struct{} {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if !b.senders[from-1].isHeld {
-		return nil
-	}
-	return b.held
 }
 
 // Request adds a client's request. It returns false if the queue is full, or too slow for the request.

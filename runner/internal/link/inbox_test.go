@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/delivery"
 	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -16,7 +17,7 @@ func TestTheInboxTakesTurns(t *testing.T) {
 	b := newInbox(idlers())
 	for i := range 3 {
 		for _, from := range []model.ID{1, 3} {
-			b.receive(arrival{Head: wire.Head{From: from, Number: i + 1}}, Event{Step: tracelog.Step{Message: &tracelog.Received{From: from, Ref: &tracelog.Ref{Index: i}}}})
+			b.receive(from, delivery.Packet{Sender: delivery.Sender{Number: i + 1}}, delivery.Run{}, Event{Step: tracelog.Step{Message: &tracelog.Received{From: from, Ref: &tracelog.Ref{Index: i}}}})
 		}
 	}
 	b.Request(Event{Step: tracelog.Step{Action: "a"}})
@@ -39,7 +40,7 @@ func TestTheInboxTakesTurns(t *testing.T) {
 		t.Error("there is room for any number of requests")
 	}
 	huge := Event{Step: tracelog.Step{Message: &tracelog.Received{Body: make([]byte, maxWaitingBytes+1)}}}
-	dropped := b.receive(arrival{Head: wire.Head{From: 2, Number: 1}}, huge, huge).dropped
+	dropped := b.receive(2, delivery.Packet{Sender: delivery.Sender{Number: 1}}, delivery.Run{}, huge, huge).displaced
 	if dropped != 1 || len(b.senders[1].waiting) != 1 {
 		t.Errorf("of two huge messages %d are dropped, and %d are left", dropped, len(b.senders[1].waiting))
 	}
@@ -52,7 +53,7 @@ func TestLatePackets(t *testing.T) {
 		incarnation, number int
 		taken               bool
 	}{{0, 5, true}, {0, 5, false}, {0, 4, false}, {0, 6, true}, {1, 2, true}, {0, 1, false}, {1, 3, true}, {0, 9, true}} {
-		b.receive(arrival{Head: wire.Head{From: 2, Incarnation: c.incarnation, Number: c.number}}, Event{})
+		b.receive(2, delivery.Packet{Incarnation: c.incarnation, Sender: delivery.Sender{Number: c.number}}, delivery.Run{}, Event{})
 		if _, taken := b.Pop(false, all); taken != c.taken {
 			t.Errorf("packet %d, %+v: taken is %t", i+1, c, taken)
 		}
@@ -88,9 +89,9 @@ func TestALargeMessageOutlastsLaterOnes(t *testing.T) {
 
 func TestAFloodFillsOnlyItsOwnQueue(t *testing.T) {
 	b := newInbox(idlers())
-	b.receive(arrival{Head: wire.Head{From: 2, Number: 1}}, Event{})
-	r := b.receive(arrival{Head: wire.Head{From: 3, Number: 1}}, make([]Event, maxWaiting+10)...)
-	if friend, flood := len(b.senders[1].waiting), len(b.senders[2].waiting); r.dropped != 10 || friend != 1 || flood != maxWaiting {
-		t.Errorf("%d messages are dropped, and %d and %d wait", r.dropped, friend, flood)
+	b.receive(2, delivery.Packet{Sender: delivery.Sender{Number: 1}}, delivery.Run{}, Event{})
+	r := b.receive(3, delivery.Packet{Sender: delivery.Sender{Number: 1}}, delivery.Run{}, make([]Event, maxWaiting+10)...)
+	if friend, flood := len(b.senders[1].waiting), len(b.senders[2].waiting); r.displaced != 10 || friend != 1 || flood != maxWaiting {
+		t.Errorf("%d messages are dropped, and %d and %d wait", r.displaced, friend, flood)
 	}
 }

@@ -4,12 +4,15 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"net"
 	"net/url"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/delivery"
 	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
@@ -34,7 +37,8 @@ type link struct {
 	to      model.ID
 	codec   wire.Codec
 	wake    chan struct{}
-	greeted chan struct{} // is closed after the first attempt
+	greeted chan struct{}             // is closed after the first attempt
+	triedAt atomic.Pointer[time.Time] // when that began
 
 	// Only run uses these.
 	unreachedSince time.Time // the first of the attempts that have failed in a row
@@ -44,8 +48,7 @@ type link struct {
 	queue[wire.Message]                     // sorted by due
 	answers             queue[wire.Message] // to clients; they are apart, so that they displace no messages
 	pending             *packet             // until the transport has accepted it
-	number              int                 // of the last packet
-	previous            int                 // see wire.LinkHead
+	numbers             delivery.Sender
 	dropped             int
 	owesGreeting        bool
 	failing             bool // the last call of Send returned an error
@@ -87,7 +90,7 @@ func (l *link) clear() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.dropped += l.unsent()
-	l.queue, l.pending, l.previous = queue[wire.Message]{}, nil, 0
+	l.queue, l.pending, l.numbers = queue[wire.Message]{}, nil, delivery.Sender{Number: l.numbers.Number}
 }
 
 // unsent returns the number of messages that the transport has not accepted yet. The caller holds the lock.
@@ -143,6 +146,7 @@ func (l *link) run(ctx context.Context) {
 // send passes a packet to the transport, and logs each outage of the peer's address that is longer than a restart.
 func (l *link) send(ctx context.Context, packet []byte) error {
 	began := time.Now()
+	l.triedAt.CompareAndSwap(nil, &began)
 	err := l.n.Transport.Send(ctx, l.to, packet)
 	address := l.n.c.Peers[l.to]
 	failure, isUnreached := errors.AsType[*url.Error](err)
@@ -195,11 +199,7 @@ func (l *link) greet(ctx context.Context, empty []byte) {
 // packet is a packet that the link sends. Its messages have the same incarnation and addressee.
 type packet struct {
 	messages, answers []wire.Message
-
-	number   int
-	isRepeat bool // see wire.LinkHead
-	toRun    int
-	text     []byte // of the last attempt
+	text              []byte // of the last attempt
 }
 
 func (p *packet) isEmpty() bool { return len(p.messages)+len(p.answers) == 0 }
@@ -215,11 +215,7 @@ func (l *link) next() (p *packet, wait time.Duration) {
 	if !p.isEmpty() {
 		l.pending = p
 	}
-	if !p.isRepeat {
-		// Numbers follow the time, because an agent without a disk restarts with incarnation 0.
-		l.number = max(l.number+1, int(time.Now().UnixNano()))
-		p.number, p.toRun = l.number, l.n.c.Roster.RunOf(l.to)
-	}
+	l.numbers = l.numbers.Attempt(int(time.Now().UnixNano()), l.n.c.Roster.RunOf(l.to))
 	p.text = l.encode(p)
 	return p, wait
 }
@@ -263,11 +259,12 @@ func sharePacket(a, b wire.Message) bool {
 // encode returns the text of a packet, with the present stamps.
 func (l *link) encode(p *packet) []byte {
 	h, incarnation := l.n.ownLinkHead(), l.n.c.Roster.Incarnation()
-	h.Previous, h.IsRepeat, h.ToRun = l.previous, p.isRepeat, p.toRun
+	s := l.numbers
+	h.Previous, h.IsRepeat, h.ToRun, h.RetriedAt = s.Previous, s.IsRepeat, s.ToRun, s.RetriedAt
 	if len(p.messages) > 0 {
 		h.Addressee, incarnation = p.messages[0].Addressee, p.messages[0].Incarnation
 	}
-	head := wire.Head{From: l.n.c.Self, Incarnation: incarnation, Number: p.number, Link: h}
+	head := wire.Head{From: l.n.c.Self, Incarnation: incarnation, Number: s.Number, Link: h}
 	if !l.n.c.Roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
 		head.Stamps = l.n.c.Roster.Tell(l.to)
 	}
@@ -287,11 +284,12 @@ func (l *link) sent(p *packet, err error) (isDone bool) {
 	switch {
 	case l.pending != p, len(p.messages) == 0: // it was cleared, or had only answers
 	case err == nil:
-		l.previous = p.number
+		l.numbers = l.numbers.Accepted()
 	case errors.Is(err, errLost):
 		l.dropped += len(p.messages)
+		l.numbers = l.numbers.Abandoned()
 	default:
-		p.isRepeat = p.isRepeat || !l.n.isUndelivered(err)
+		l.numbers = l.numbers.Failed(l.n.claimsUndelivered(err))
 		return false
 	}
 	l.pending = nil
@@ -302,4 +300,11 @@ func (l *link) isSending() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return (l.pending != nil || len(l.waiting)+len(l.answers.waiting) > 0) && !l.failing
+}
+
+// claimsUndelivered reports whether an error of Transport.Send says that the packet has not arrived.
+func (n *Net) claimsUndelivered(err error) bool {
+	failure, isOfNetwork := errors.AsType[*net.OpError](err)
+	failsToConnect := isOfNetwork && failure.Op == "dial"
+	return failsToConnect || errors.Is(err, n.c.ErrStopped)
 }

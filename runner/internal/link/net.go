@@ -1,5 +1,5 @@
 // Package link carries the messages of one node to and from its peers. It queues them, sends them
-// in packets, and stores the queues at a stop.
+// in packets, and stores the queues at a stop. Package delivery makes its decisions.
 package link
 
 import (
@@ -11,6 +11,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/delivery"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/reports"
@@ -64,7 +65,8 @@ type Net struct {
 	receiving sync.RWMutex // is read-locked while a packet is received
 
 	incarnation int
-	isSealed    bool      // the roster has a seal
+	loaded      []byte    // what Load has found after the roster, until Restore
+	seal        []byte    // the encoded seal that each write contains; nil: none
 	busyAt      time.Time // when the queues were last seen in use
 }
 
@@ -108,22 +110,25 @@ func (n *Net) Begin(incarnation int) {
 	}
 }
 
+// run describes the present run for package delivery.
+func (n *Net) run() delivery.Run {
+	own, _ := n.c.Roster.Own()
+	deliversOnce := n.c.System.Network == model.Bag || n.c.System.Network == model.Fifo
+	return delivery.Run{ID: own.Run, Began: n.began, HasOwnTransport: n.c.Transport != nil, DeliversOnce: deliversOnce}
+}
+
 // Runs returns what the node knows now of the runs of all agents. It is nil except on tcp.
 func (n *Net) Runs() *Runs { return n.births.load() }
 
-// Clear drops what the agent has sent. Call the result after the next write.
-func (n *Net) Clear() (written func()) {
+// Clear drops what the agent has sent, and its seal. Begin and a write must follow.
+func (n *Net) Clear() {
 	for _, l := range n.links {
 		l.clear()
 	}
 	n.Inbox.clear(n.c.Self)
-	n.busyAt = time.Time{}
-	if !n.isSealed {
-		return func() {}
-	}
-	n.isSealed = false
-	n.c.Roster.TakeSeal()
-	return n.Inbox.release
+	n.Inbox.mu.Lock()
+	defer n.Inbox.mu.Unlock()
+	n.Inbox.seal.IsSet, n.seal = false, nil
 }
 
 // Send queues a message to an agent, which can be this one. Call Flush afterwards.
@@ -133,10 +138,7 @@ func (n *Net) Send(m wire.Message) {
 		return
 	}
 	dropped := n.Inbox.loopBack(n.Delivery(m.To, new(m.Ref(m.To)), m.Body))
-	if dropped > 0 {
-		n.Dropped.Add(int64(dropped))
-		n.c.Reports.LogDrop("messages from agent %d are dropped: too many wait for this node", m.To)
-	}
+	n.drop(dropped, m.To, tooMany)
 }
 
 // SendAnswer queues a message to a client that can wait at a peer. Call Flush afterwards.
@@ -147,6 +149,12 @@ func (n *Net) Flush() {
 	for _, l := range n.links {
 		l.notify()
 	}
+}
+
+// HasTried reports whether the node has tried to reach a peer, and could have its answer by now.
+func (n *Net) HasTried(peer model.ID) bool {
+	at := n.linkTo(peer).triedAt.Load()
+	return at != nil && time.Since(*at) > MaxPause
 }
 
 // Status is runner.PeerStatus.

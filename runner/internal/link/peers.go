@@ -136,16 +136,16 @@ func (n *Net) Port(l net.Listener, allowHosts []string) *port.Port {
 		if secure, ok := port.ConnOf(r).(*mtls.Incoming); ok {
 			authenticate = secure.Names
 		}
-		var from model.ID
+		var got receipt
 		packet, err := io.ReadAll(r.Body)
 		if err == nil {
-			packet, from, err = pieces.Add(packet, authenticate)
+			packet, got.from, err = pieces.Add(packet, authenticate)
 		}
-		if err == nil && from == 0 {
-			from, err = n.receive(packet, authenticate)
+		if err == nil && got.from == 0 {
+			got, err = n.receive(packet, authenticate)
 		}
 		if err == nil {
-			err = n.awaitUnsealed(r.Context(), from)
+			err = n.awaitUnsealed(r.Context(), got.held)
 		}
 		switch {
 		case errors.Is(err, n.c.ErrStopped), errors.Is(err, wire.ErrMissingPiece), errors.Is(err, errUnconfirmed):
@@ -154,9 +154,26 @@ func (n *Net) Port(l net.Listener, allowHosts []string) *port.Port {
 			p.Refuse(r.RemoteAddr, "a packet", err.Error())
 			http.Error(w, err.Error(), http.StatusBadRequest)
 		default:
-			stamps := n.ownLinkHead().Append(n.c.Roster.Tell(from))
+			stamps := n.ownLinkHead().Append(n.c.Roster.Tell(got.from))
 			_, _ = w.Write(append([]byte(stampsPrefix), stamps...)) // after an error, the sender repeats the packet
 		}
 	})
 	return p
+}
+
+// errUnconfirmed makes the sender repeat a packet that the node can have accepted.
+var errUnconfirmed = errors.New("the node cannot confirm the packet now")
+
+// awaitUnsealed waits until a kill can no longer lose the messages of a packet unnoticed.
+func (n *Net) awaitUnsealed(ctx context.Context, held <-chan struct{}) error {
+	if held == nil {
+		return nil
+	}
+	select {
+	case <-held:
+		return nil
+	case <-n.c.Killed.Done():
+	case <-ctx.Done():
+	}
+	return errUnconfirmed
 }

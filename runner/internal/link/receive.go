@@ -2,22 +2,18 @@ package link
 
 import (
 	"errors"
-	"net"
+	"fmt"
 
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
+	"github.com/caulk-go/caulk/runner/internal/delivery"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/reports"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
-
-// This file makes packets behave as the messages of the model: none arrives twice, and none is lost unnoticed.
-//
-// A link sends one packet at a time, and repeats it under the same number until it is accepted. The receiver ignores a number
-// that it has seen. If it has forgotten the numbers, it drops each packet that an earlier run can have had.
 
 // ownLinkHead returns the fields that describe this node.
 func (n *Net) ownLinkHead() wire.LinkHead {
@@ -36,53 +32,6 @@ func (n *Net) meet(peer model.ID, h wire.LinkHead) {
 	}
 }
 
-// isUndelivered reports whether an error of Transport.Send proves that the packet has not arrived.
-func (n *Net) isUndelivered(err error) bool {
-	failure, isOfNetwork := errors.AsType[*net.OpError](err)
-	failsToConnect := isOfNetwork && failure.Op == "dial"
-	return failsToConnect || errors.Is(err, n.c.ErrStopped)
-}
-
-// arrival is a packet as its receiver sees it.
-type arrival struct {
-	wire.Head
-	isToThisRun bool // it was made after the sender had heard of this run
-	mayBeSeen   bool // otherwise, an earlier run can have had it
-}
-
-// enqueue passes the messages of a packet to the inbox. It returns false if the packet is a repetition, or late.
-func (n *Net) enqueue(head wire.Head, events ...Event) bool {
-	h := arrival{Head: head}
-	own, _ := n.c.Roster.Own()
-	h.isToThisRun = h.Link.ToRun == own.Run
-	// A Transport can also repeat a packet by itself. The number of a packet is the time of its sending.
-	isOld := n.c.Transport != nil && h.Link.IsKnown && h.Number < n.began
-	// A set may repeat messages, and on tcp no message of an earlier run counts.
-	deliversOnce := n.c.System.Network == model.Bag || n.c.System.Network == model.Fifo
-	h.mayBeSeen = deliversOnce && (h.Link.IsRepeat || isOld)
-
-	r := n.Inbox.receive(h, events...)
-	n.Dropped.Add(int64(r.dropped))
-	if r.hasGap {
-		n.c.Reports.LogDrop("messages from agent %d have not arrived before later ones", h.From)
-	}
-	switch {
-	case r.dropped == 0:
-	case r.isDoubtful:
-		n.c.Reports.LogDrop("messages from agent %d are dropped: this node can have received them before its restart", h.From)
-	case r.isNew:
-		n.c.Reports.LogDrop("messages from agent %d are dropped: too many wait for this node", h.From)
-	default:
-		n.c.Reports.LogDrop("messages from agent %d are dropped: a later packet has overtaken them", h.From)
-	}
-	// With HTTP, the response tells the sender of this run.
-	isMisaddressed := r.isDoubtful || n.c.System.Network == model.TCP && !h.isToThisRun
-	if isMisaddressed && len(events) > 0 && n.c.Transport != nil {
-		n.linkTo(h.From).mustGreet()
-	}
-	return r.isNew
-}
-
 // Receive is runner.Node.Receive.
 func (n *Net) Receive(packet []byte) error {
 	_, err := n.receive(packet, anySender)
@@ -91,32 +40,68 @@ func (n *Net) Receive(packet []byte) error {
 
 func anySender(model.ID) error { return nil }
 
-// receive is Receive for a packet whose sender must pass authenticate. It returns this sender.
-func (n *Net) receive(packet []byte, authenticate func(from model.ID) error) (model.ID, error) {
+// receive is Receive for a packet whose sender must pass authenticate.
+func (n *Net) receive(packet []byte, authenticate func(from model.ID) error) (receipt, error) {
 	n.receiving.RLock()
 	defer n.receiving.RUnlock()
 	if n.c.Stopping.Err() != nil {
-		return 0, n.c.ErrStopped
+		return receipt{}, n.c.ErrStopped
 	}
 	h, messages, err := n.codec.Decode(packet, authenticate)
 	if err != nil {
-		return 0, err
+		return receipt{}, err
 	}
 	received, answers, err := n.readMessages(h, messages)
 	if err != nil {
-		return 0, err
+		return receipt{}, err
 	}
 	count := len(received) + len(answers)
 	if !n.admit(h, count) {
 		n.Dropped.Add(int64(count))
-		return h.From, nil
+		return receipt{from: h.From}, nil
 	}
-	if n.enqueue(h, received...) {
+	r := n.enqueue(h, received)
+	if r.fate != delivery.Ignored && r.fate != delivery.Overtaken {
 		for _, m := range answers {
 			n.c.PassAnswer(m)
 		}
 	}
-	return h.From, nil
+	return r, nil
+}
+
+// enqueue passes the messages of a packet to the inbox, and reports those that are lost.
+func (n *Net) enqueue(h wire.Head, events []Event) receipt {
+	run := n.run()
+	sender := delivery.Sender{Number: h.Number, Previous: h.Link.Previous, IsRepeat: h.Link.IsRepeat, ToRun: h.Link.ToRun, RetriedAt: h.Link.RetriedAt}
+	r := n.Inbox.receive(h.From, delivery.Packet{Sender: sender, Incarnation: h.Incarnation, IsBare: !h.Link.IsKnown}, run, events...)
+	if r.hasGap {
+		n.c.Reports.LogDrop("messages from agent %d have not arrived before later ones", h.From)
+	}
+	n.drop(r.displaced, h.From, tooMany)
+	switch r.fate {
+	case delivery.Believed:
+		n.c.Reports.CheckDuplicate(fmt.Sprintf("agent %d has lost the numbers of its packets, so one that the Transport has retried can count twice", n.c.Self))
+	case delivery.Doubted:
+		n.drop(len(events), h.From, "this node can have received them before its restart")
+	case delivery.Overtaken:
+		n.drop(len(events), h.From, "a later packet has overtaken them")
+	}
+	isToEarlierRun := n.c.System.Network == model.TCP && h.Link.ToRun != run.ID
+	isMisaddressed := r.fate == delivery.Doubted || isToEarlierRun
+	if isMisaddressed && len(events) > 0 && run.HasOwnTransport { // with HTTP, the response tells the sender of this run
+		n.linkTo(h.From).mustGreet()
+	}
+	return r
+}
+
+const tooMany = "too many wait for this node"
+
+// drop counts and reports messages that the agent does not get.
+func (n *Net) drop(count int, from model.ID, why string) {
+	if count > 0 {
+		n.Dropped.Add(int64(count))
+		n.c.Reports.LogDrop("messages from agent %d are dropped: "+why, from)
+	}
 }
 
 // readMessages divides those of a packet into the messages to the agent, and the answers to clients.

@@ -1,9 +1,8 @@
 package link
 
 import (
-	"context"
+	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -11,43 +10,41 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/delivery"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
-// Except on tcp, a message of the model outlasts a restart of its sender and of its receiver. To write the queues with every commit would
-// cost a sync for each step. So a node stores them only while they do not change, as a seal: when it stops, and when they have been
-// empty for a while. It removes the seal before a message leaves, and before it confirms a packet. A start that finds a
-// seal has thus lost nothing. Any other start can have lost messages, and says so.
+// This file stores what the links need after a restart. Package delivery says when, and why.
 
 // quietTime is how long no message must pass before a running node stores a seal. A seal costs two syncs.
 const quietTime = time.Second
 
+// numbersFormat precedes a queueSeal that has only the numbers of the received packets. It is no
+// JSON, so v0.1.6 does not take these for a seal.
+const numbersFormat = "caulk/received/v1"
+
 // queueSeal contains the queues of a node. It is stored as JSON, after the roster.
 type queueSeal struct {
-	Incarnation int                     `json:"incarnation"` // an earlier release can keep the seal while it runs
-	Meaning     string                  `json:"meaning"`     // of the bodies
+	Incarnation int                     `json:"incarnation"`       // an earlier release can keep the seal while it runs
+	Meaning     string                  `json:"meaning,omitempty"` // of the bodies
 	Peers       map[model.ID]sealedPeer `json:"peers"`
 }
 
 type sealedPeer struct {
 	In  sealedSender `json:"in"`
-	Out sealedLink   `json:"out"`
+	Out sealedLink   `json:"out,omitzero"`
 }
 
 type sealedSender struct {
-	lastPacket
+	delivery.Receiver
 	Waiting []sealedMessage `json:"waiting,omitempty"`
 }
 
 type sealedLink struct {
-	Number   int             `json:"number"`
-	Previous int             `json:"previous"`
+	delivery.Sender
 	Waiting  []sealedMessage `json:"waiting,omitempty"`
-
-	// The first messages can have arrived, in the packet with the Number. See wire.LinkHead.
-	Repeated int `json:"repeated,omitempty"`
-	ToRun    int `json:"to_run,omitempty"`
+	Repeated int             `json:"repeated,omitempty"` // so many of them are in the packet that has failed
 }
 
 type sealedMessage struct {
@@ -62,9 +59,9 @@ func (n *Net) KeepsQueues() bool {
 	return n.c.System.Network != model.TCP && n.c.HasStorage && len(n.links) > 0
 }
 
-// sealsWhenQuiet reports whether it also does so while it runs. Node.Receive cannot wait for the removal of a seal.
+// sealsWhenQuiet reports whether it also does so while it runs.
 func (n *Net) sealsWhenQuiet() bool {
-	return n.KeepsQueues() && n.c.Transport == nil && !unchecked.AllowsLoss(n.c.System)
+	return n.KeepsQueues() && n.run().SealsWhenQuiet() && !unchecked.AllowsLoss(n.c.System)
 }
 
 // meaningOfBodies changes with each upgrade after which a node would refuse its own earlier packets, or loses messages at a restart.
@@ -73,101 +70,146 @@ func (n *Net) meaningOfBodies() string {
 	return fmt.Sprint(i.Algo, i.Params, i.Types, n.c.System.Network)
 }
 
-// Restore takes the seal that belongs to a record. It reports whether the queues are now as the last run has left them.
-func (n *Net) Restore(incarnation, override int) (isComplete bool) {
-	var s queueSeal
-	before, _ := n.c.Roster.Own()
-	isExcused := override > before.Override // the record can be an old copy
-	if json.Unmarshal(n.c.Roster.TakeSeal(), &s) != nil || s.Incarnation != incarnation || isExcused {
-		return false
+// Encode returns what each write contains besides the record: the roster, and a seal or the numbers
+// of the received packets, if any.
+func (n *Net) Encode() []byte {
+	if n.seal != nil || len(n.links) == 0 || !n.run().StoresNumbers() {
+		return n.c.Roster.Encode(n.seal)
 	}
-	isComplete = true
+	s := queueSeal{Incarnation: n.incarnation, Peers: map[model.ID]sealedPeer{}}
+	n.Inbox.mu.Lock()
 	for _, l := range n.links {
-		peer := s.Peers[l.to]
-		if s.Meaning != n.meaningOfBodies() || !n.KeepsQueues() {
-			isComplete = isComplete && peer.isEmpty()
-			peer.In.Waiting = nil
-			peer.Out.Waiting, peer.Out.Repeated = nil, 0
-		}
-		var events []Event
-		for _, m := range peer.In.Waiting {
-			events = append(events, n.Delivery(l.to, &m.Ref, m.Body))
-		}
-		n.Inbox.restore(l.to, peer.In.lastPacket, events)
-		l.restore(peer.Out)
+		s.Peers[l.to] = sealedPeer{In: sealedSender{Receiver: n.Inbox.senders[l.to-1].Receiver}}
 	}
-	return isComplete
+	n.Inbox.mu.Unlock()
+	return n.c.Roster.Encode(append([]byte(numbersFormat), s.encode()...))
 }
 
-// ProposeSeal puts the present queues into the next write.
-func (n *Net) ProposeSeal() {
-	s := queueSeal{Incarnation: n.incarnation, Meaning: n.meaningOfBodies(), Peers: map[model.ID]sealedPeer{}}
-	for _, l := range n.links {
-		s.Peers[l.to] = sealedPeer{n.Inbox.sealed(l.to), l.sealed()}
-	}
+func (s queueSeal) encode() []byte {
 	text, err := json.Marshal(s)
 	if err != nil {
 		panic(err) // impossible: only strings and numbers
 	}
-	n.c.Roster.ProposeSeal(text)
-	n.isSealed = true
+	return text
 }
 
-// SealIfEmpty proposes a seal if no message is queued. A packet that arrives meanwhile can be in the seal too, which does no harm:
-// its sender gets no confirmation before the seal is removed, and its repetition is ignored.
-func (n *Net) SealIfEmpty() {
-	if n.sealsWhenQuiet() && !slices.ContainsFunc(n.links, (*link).hasMessages) && n.Inbox.holdIfEmpty() {
-		n.ProposeSeal()
+// Load is the inverse of Encode. Restore must follow.
+func (n *Net) Load(text []byte) (err error) {
+	n.loaded, err = n.c.Roster.Load(text)
+	return err
+}
+
+// Restored says what a node has of its last run.
+type Restored struct{ HasNumbers, HasQueues bool }
+
+// Restore takes what Load has found, if it belongs to the stored incarnation. The override is
+// runner.Config.Incarnation. No other goroutine may use the links yet.
+func (n *Net) Restore(incarnation, override int) Restored {
+	text, hasOnlyNumbers := bytes.CutPrefix(n.loaded, []byte(numbersFormat))
+	n.loaded = nil
+	var s queueSeal
+	err := json.Unmarshal(text, &s)
+	before, _ := n.c.Roster.Own()
+	isExcused := override > before.Override // the record can be an old copy
+	if err != nil || s.Incarnation != incarnation || isExcused {
+		return Restored{}
 	}
-}
-
-// ReviewSeal precedes the write of a commit. It adds a seal to that write, or removes one, and returns what must follow the write.
-func (n *Net) ReviewSeal(hasSteps bool, out []wire.Message) (written func()) {
-	isToPeer := func(m wire.Message) bool { return m.To != n.c.Self && n.c.System.Has(m.To) == nil }
-	isBusy := n.Inbox.takeArrival() || slices.ContainsFunc(out, isToPeer)
-	switch {
-	case isBusy:
-		n.busyAt = time.Now()
-		if n.isSealed {
-			n.isSealed = false
-			n.c.Roster.ProposeSeal(nil)
-			return n.Inbox.release
+	r := Restored{HasNumbers: true, HasQueues: !hasOnlyNumbers}
+	for _, l := range n.links {
+		peer := s.Peers[l.to]
+		if s.Meaning != n.meaningOfBodies() || !n.KeepsQueues() {
+			r.HasQueues = r.HasQueues && peer.isEmpty()
+			peer.In.Waiting, peer.Out = nil, sealedLink{Sender: peer.Out.Abandoned()}
 		}
-	case !n.isSealed && !hasSteps && time.Since(n.busyAt) >= quietTime: // a kill could roll back a step that has taken a message
-		n.busyAt = time.Now() // for the next attempt
-		n.SealIfEmpty()
+		from := &n.Inbox.senders[l.to-1]
+		from.Receiver = peer.In.Receiver
+		for _, m := range peer.In.Waiting {
+			from.add(n.Delivery(l.to, &m.Ref, m.Body))
+		}
+		l.restore(peer.Out)
 	}
-	return func() {}
+	return r
 }
 
-// errUnconfirmed makes the sender repeat a packet that the node can have accepted.
-var errUnconfirmed = errors.New("the node cannot confirm the packet now")
+// Seal puts the present queues into the next writes, and reports whether they have messages.
+//
+// In a running node, a packet that has just arrived can be in the seal. That does no harm: its
+// sender gets no confirmation before the seal is removed, and its repetition is ignored.
+func (n *Net) Seal() (hasMessages bool) {
+	s := queueSeal{Incarnation: n.incarnation, Meaning: n.meaningOfBodies(), Peers: map[model.ID]sealedPeer{}}
+	for _, l := range n.links {
+		s.Peers[l.to] = sealedPeer{n.Inbox.sealed(l.to), l.sealed()}
+		hasMessages = hasMessages || !s.Peers[l.to].isEmpty()
+	}
+	n.seal = s.encode()
+	return hasMessages
+}
 
-// awaitUnsealed waits until a kill can no longer lose the messages of a peer unnoticed.
-func (n *Net) awaitUnsealed(ctx context.Context, from model.ID) error {
-	held := n.Inbox.holding(from)
-	if held == nil {
-		return nil
+// Review precedes a commit of steps with the given messages. It adds a seal or removes one, and
+// marks the roster as unsaved if the commit must write. Committed must follow that commit.
+func (n *Net) Review(hasSteps bool, out []wire.Message) {
+	isToPeer := func(m wire.Message) bool { return m.To != n.c.Self && n.c.System.Has(m.To) == nil }
+	c := delivery.Commit{
+		Sends: slices.ContainsFunc(out, isToPeer), HasSteps: hasSteps,
+		HasQueued: slices.ContainsFunc(n.links, (*link).hasMessages), IsQuiet: n.UntilSeal() <= 0,
 	}
-	select {
-	case <-held:
-		return nil
-	case <-n.c.Killed.Done():
-	case <-ctx.Done():
+	before, after, mustWrite := n.Inbox.review(c, n.run())
+	isAttempt := c.IsQuiet && !hasSteps
+	if before.HasArrival || c.Sends || isAttempt {
+		n.busyAt = time.Now()
 	}
-	return errUnconfirmed
+	switch {
+	case !after.IsSet:
+		n.seal = nil
+	case !before.IsSet:
+		n.Seal()
+	}
+	if mustWrite && n.c.HasStorage {
+		n.c.Roster.IsUnsaved.Store(true)
+	}
+}
+
+func (b *Inbox) review(c delivery.Commit, run delivery.Run) (before, after delivery.Seal, mustWrite bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	hasMessages := func(s sender) bool { return len(s.waiting) > 0 }
+	c.HasQueued = c.HasQueued || slices.ContainsFunc(b.senders[:len(b.senders)-1], hasMessages)
+	before = b.seal
+	b.seal, mustWrite = b.seal.Review(c, run)
+	return before, b.seal, mustWrite
+}
+
+// Committed confirms the packets that have waited for the removal of a seal.
+func (n *Net) Committed() {
+	b := n.Inbox
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.seal = b.seal.Committed()
+	if b.held != nil && !b.seal.MayBeStored {
+		close(b.held)
+		b.held = nil
+	}
+}
+
+// sealed returns the messages of a peer, and the numbers of its packets.
+func (b *Inbox) sealed(from model.ID) sealedSender {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	s := sealedSender{Receiver: b.senders[from-1].Receiver}
+	for _, e := range b.senders[from-1].waiting {
+		s.Waiting = append(s.Waiting, sealedMessage{*e.Step.Message.Ref, e.Step.Message.Body})
+	}
+	return s
 }
 
 // sealed returns the messages of the link. Its goroutine must have no packet on its way.
 func (l *link) sealed() sealedLink {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	s, messages := sealedLink{Number: l.number, Previous: l.previous}, l.waiting
+	s, messages := sealedLink{Sender: l.numbers}, l.waiting
 	if p := l.pending; p != nil {
 		messages = slices.Concat(p.messages, messages)
-		if p.isRepeat {
-			s.Repeated, s.ToRun = len(p.messages), p.toRun
-		}
+		s.Repeated = len(p.messages)
 	}
 	for _, m := range messages {
 		s.Waiting = append(s.Waiting, sealedMessage{m.Ref(l.n.c.Self), m.Body})
@@ -177,9 +219,12 @@ func (l *link) sealed() sealedLink {
 
 // restore is the inverse of sealed, for a link that does not run yet.
 func (l *link) restore(s sealedLink) {
-	l.number, l.previous = s.Number, s.Previous
+	l.numbers = s.Sender
+	if s.Repeated > 0 && !s.HasFailed { // v0.1.6 has stored a packet only if it can have arrived
+		l.numbers = s.Failed(false)
+	}
 	if s.Repeated > 0 {
-		l.pending = &packet{number: s.Number, isRepeat: true, toRun: s.ToRun}
+		l.pending = &packet{}
 	}
 	for i, kept := range s.Waiting {
 		m := wire.Message{Incarnation: kept.Incarnation, Seq: kept.Seq, Index: kept.Index, To: l.to, Body: kept.Body}
@@ -193,7 +238,7 @@ func (l *link) restore(s sealedLink) {
 
 // UntilSeal returns the time after which a commit could add a seal.
 func (n *Net) UntilSeal() time.Duration {
-	if n.isSealed || !n.sealsWhenQuiet() {
+	if n.seal != nil || !n.sealsWhenQuiet() {
 		return math.MaxInt64
 	}
 	return quietTime - time.Since(n.busyAt)

@@ -151,3 +151,13 @@ func (r *Reports) LogDrop(format string, peer model.ID) {
 	r.Log.PrintOnce(nodelog.ThisNode, format, peer)
 	r.CheckLoss("messages were lost")
 }
+
+// CheckDuplicate reports that a message can arrive twice, unless the system allows that.
+func (r *Reports) CheckDuplicate(what string) {
+	switch {
+	case r.System.Network.Ordered():
+		r.Exceed(model.Duplicates, what, "--network set")
+	case r.System.Network == model.Bag && r.System.Budgets[model.Duplicates] == 0:
+		r.Exceed(model.Duplicates, what, "--max-duplicates 1")
+	}
+}

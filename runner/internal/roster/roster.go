@@ -32,7 +32,6 @@ type Roster struct {
 	stamps     []stamp // index i-1 is agent i; of a peer, the last that was accepted
 	next       stamp   // of this node, until it is durable; no peer may hear it before that
 	refusal    stamp   // of this node, as a peer knows it; it is stored, and counts at each start without an override
-	seal       []byte  // encoded; nil: none
 	accusation Accusation
 	contacts   []contact // by index
 }
@@ -135,23 +134,6 @@ func (r *Roster) Count(fault model.Budget) (count int) {
 	return count
 }
 
-// ProposeSeal sets the seal for the next writes.
-func (r *Roster) ProposeSeal(seal []byte) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.seal = seal
-	r.IsUnsaved.Store(true)
-}
-
-// TakeSeal removes the seal, and returns it.
-func (r *Roster) TakeSeal() []byte {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	seal := r.seal
-	r.seal = nil
-	return seal
-}
-
 // Propose sets the stamp of this node and its refusal for the next write. The stamp takes effect with saved.
 func (r *Roster) Propose(own, refusal stamp) {
 	r.mu.Lock()
@@ -247,30 +229,29 @@ func (r *Roster) TakeAccusation(isUnseen bool) Accusation {
 }
 
 // Encode returns the roster for a storage: a checksum, the agent, the number of agents, the refusal,
-// the stamps, and any seal.
-func (r *Roster) Encode() []byte {
+// the stamps, and what package link stores.
+func (r *Roster) Encode(links []byte) []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.IsUnsaved.Store(false)
 	stamps := append([]stamp{r.refusal}, r.stamps...)
 	stamps[r.self] = r.next
-	return wire.WithChecksum(wire.AppendNumbers(nil, int(r.self), len(r.stamps)), wire.AppendStamps(nil, stamps...), r.seal)
+	return wire.WithChecksum(wire.AppendNumbers(nil, int(r.self), len(r.stamps)), wire.AppendStamps(nil, stamps...), links)
 }
 
 // Load is the inverse of encode. It ignores the roster of data that migrates to another ID or number of agents.
-func (r *Roster) Load(text []byte) error {
+func (r *Roster) Load(text []byte) (links []byte, err error) {
 	rest, err := wire.CutChecksum(text)
 	d := wire.Decoder{Rest: rest}
 	if err != nil || d.Int() != int(r.self) || d.Int() != len(r.stamps) {
-		return err
+		return nil, err
 	}
 	stamps := d.Stamps(1 + len(r.stamps))
 	if d.HasFailed {
-		return errors.New("it is truncated")
+		return nil, errors.New("it is truncated")
 	}
 	r.refusal, r.stamps = stamps[0], stamps[1:]
-	r.seal = d.Rest
-	return nil
+	return d.Rest, nil
 }
 
 // TraitsOf returns what package continuity must know of an agent.

@@ -40,15 +40,15 @@ func TestAPeerConfirmsOnlyWhatItHasHeard(t *testing.T) {
 func TestAStoredRosterAccusesAnEmptiedPeer(t *testing.T) {
 	first := begun(1, 10)
 	first.Hear(2, begun(2, 20).Tell(1))
-	stored, restarted := first.Encode(), New(savers, 1)
-	if err := restarted.Load(stored); err != nil {
+	stored, restarted := first.Encode(nil), New(savers, 1)
+	if _, err := restarted.Load(stored); err != nil {
 		t.Fatal(err)
 	}
 	emptied := begun(2, 21)
 	if d, _ := emptied.Hear(1, restarted.Tell(2)); d.Remedy == continuity.None || !emptied.IsDisputed(1) {
 		t.Errorf("the emptied node decides %+v", d)
 	}
-	if err := restarted.Load(stored[:len(stored)-1]); err == nil {
+	if _, err := restarted.Load(stored[:len(stored)-1]); err == nil {
 		t.Error("a truncated roster is accepted")
 	}
 }
@@ -56,7 +56,7 @@ func TestAStoredRosterAccusesAnEmptiedPeer(t *testing.T) {
 // Release v0.1.4 writes no counts of wipes.
 func TestARosterWithoutWipesKeepsItsRefusal(t *testing.T) {
 	r := New(savers, 1)
-	if err := r.Load(wire.WithChecksum(wire.AppendNumbers(nil, 1, 2, 7, 0, 0, 8, 3, 2, 1, 3, 5, 11, 0, 0, 12, 0, 0, 0, 0, 1, 21, 0, 0, 22, 0, 0, 0, 0, 1))); err != nil {
+	if _, err := r.Load(wire.WithChecksum(wire.AppendNumbers(nil, 1, 2, 7, 0, 0, 8, 3, 2, 1, 3, 5, 11, 0, 0, 12, 0, 0, 0, 0, 1, 21, 0, 0, 22, 0, 0, 0, 0, 1))); err != nil {
 		t.Fatal(err)
 	}
 	own, refusal := r.Own()

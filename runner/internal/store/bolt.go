@@ -33,6 +33,8 @@ type boltFile struct {
 	db      *bbolt.DB
 	journal journal
 
+	hasSaved bool // in this process
+
 	// The roster changes with most commits, so it is not in the record, whose header is a part of a journal's base.
 	roster    []byte        // as Load has found it
 	newRoster func() []byte // for each transaction
@@ -58,7 +60,7 @@ func (b *boltFile) Load() (record []byte, err error) {
 		b.db, err = bbolt.Open(b.name, 0o600, &bbolt.Options{Timeout: time.Second, OpenFile: open})
 	}
 	switch {
-	case errors.Is(err, bolterrors.ErrTimeout):
+	case errors.Is(err, bolterrors.ErrTimeout), err == nil && b.isReplaced():
 		return nil, fmt.Errorf("%s is in use by another process: a node's folder is for one process at a time", b.name)
 	case errors.As(err, new(syscall.Errno)): // the file itself can be sound
 		return nil, fmt.Errorf("cannot open %s: %w", b.name, wholefile.Bare(err))
@@ -73,6 +75,13 @@ func (b *boltFile) Load() (record []byte, err error) {
 		return nil, fmt.Errorf("cannot write %s: %w", b.name, wholefile.Bare(err))
 	}
 	return record, nil
+}
+
+// isReplaced reports whether another process has replaced the file while this one waited for it.
+func (b *boltFile) isReplaced() bool {
+	opened, err := b.file.Stat()
+	named, otherErr := os.Stat(b.name)
+	return err == nil && otherErr == nil && !os.SameFile(opened, named)
 }
 
 // makeDurable syncs what an earlier process can have left in the cache: the name of the file, and the meta page of its last
@@ -140,15 +149,37 @@ const firstCommit = 2
 
 // Save writes the record in one transaction.
 func (b *boltFile) Save(record []byte) error {
+	isFirst := !b.hasSaved
+	b.hasSaved = true
 	if b.db == nil {
-		if err := b.create(record); err != nil {
+		if err := b.create(record, 0o600); err != nil {
 			return fmt.Errorf("cannot write %s: %w", b.name, wholefile.Bare(err))
 		}
 		_, err := b.Load()
 		return err
 	}
 	b.journal = journal{}
+	if isFirst {
+		return b.saveAndShrink(record)
+	}
 	return b.update(putWhole(record))
+}
+
+// saveAndShrink makes the first write of a process, which removes any stored queues. bbolt never
+// shrinks a file, so a new one replaces a file that is mostly unused. If the new one cannot be
+// written, as on a full disk, the old one stays.
+func (b *boltFile) saveAndShrink(record []byte) error {
+	info, err := os.Lstat(b.name)                    // a symbolic link is small, and so is never replaced
+	usualSize := int64(4*len(record) + journalSlack) // two journals, each with a base and patches
+	if err != nil || info.Size() <= usualSize {
+		return b.update(putWhole(record))
+	}
+	if err := b.create(record, info.Mode()); err != nil {
+		return b.update(putWhole(record))
+	}
+	defer b.db.Close() // keeps the old file locked until the new one is
+	_, err = b.Load()
+	return err
 }
 
 // update makes one transaction durable.
@@ -184,12 +215,17 @@ func putIn(tx *bbolt.Tx, bucket, key, value []byte) error {
 }
 
 // create writes a temporary file first, so that the final file is always complete. Load makes its name durable.
-func (b *boltFile) create(record []byte) error {
+func (b *boltFile) create(record []byte, mode os.FileMode) (err error) {
 	unfinished := b.name + ".new"
 	if err := os.Remove(unfinished); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	db, err := bbolt.Open(unfinished, 0o600, &bbolt.Options{Timeout: time.Second})
+	defer func() {
+		if err != nil {
+			_ = os.Remove(unfinished) // otherwise the next attempt removes it
+		}
+	}()
+	db, err := bbolt.Open(unfinished, mode, &bbolt.Options{Timeout: time.Second})
 	if err != nil {
 		return err
 	}

@@ -168,15 +168,6 @@ func readJournal(tx *bbolt.Tx, summary []byte) ([]byte, error) {
 	return last.Encode(wire.LengthAndJSON(h)), err
 }
 
-// Compact replaces a journal by a whole record, which earlier releases can read.
-func (s *Store) Compact() error {
-	b := s.bolt
-	if b == nil || b.journal.chain == nil {
-		return nil
-	}
-	text, err := b.read()
-	if err != nil {
-		return err
-	}
-	return b.Save(text)
-}
+// HasJournal reports whether this process has written the record as a journal, which releases
+// before v0.1.3 cannot read. Save replaces it.
+func (s *Store) HasJournal() bool { return s.bolt != nil && s.bolt.journal.chain != nil }

@@ -71,7 +71,7 @@ func (w *writer) commit(key, text string) error {
 	return w.SaveChange(Record{}, change, w.kept)
 }
 
-func (w *writer) stop() error { return errors.Join(w.Compact(), w.Close()) }
+func (w *writer) stop() error { return errors.Join(w.Save(Record{Kept: w.kept.Encode()}), w.Close()) }
 
 // written returns a writer that has stored each text under its first byte, and has ended.
 func written(t testing.TB, end func(*writer) error, texts ...string) *writer {

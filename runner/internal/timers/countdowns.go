@@ -13,6 +13,7 @@ type Countdowns struct {
 	expiries []model.NodeAction
 	tick     time.Duration
 	due      []time.Time // by countdown; zero if it is stopped
+	clock    time.Time   // the last reading
 	now      time.Time   // the instant at which the current step happens for the countdowns
 }
 
@@ -27,16 +28,20 @@ func (d Durations) TickOf(node model.Node) time.Duration {
 // NewCountdowns returns the countdowns of an agent, all stopped.
 func NewCountdowns(node model.Node, tick time.Duration) *Countdowns {
 	expiries := model.Countdowns(node)
-	return &Countdowns{expiries: expiries, tick: tick, due: make([]time.Time, len(expiries)), now: time.Now()}
+	c := &Countdowns{expiries: expiries, tick: tick, due: make([]time.Time, len(expiries))}
+	c.Advance()
+	return c
 }
+
+// Clock returns the time that Advance has read. A trace gives this time to the next step, so that
+// its reader can tell when each countdown is due.
+func (c *Countdowns) Clock() time.Time { return c.clock }
 
 // Advance sets the instant of the next step. If a countdown has run out, it returns its action, which must be that step. The instant
 // is then the end of the countdown, because no step of the model is late: after a pause, a lease that an expiry starts is not longer.
 func (c *Countdowns) Advance() (action string, isDue bool) {
-	if len(c.expiries) == 0 {
-		return "", false
-	}
-	c.now = time.Now()
+	c.clock = time.Now()
+	c.now = c.clock
 	action, due, isRunning := c.Next()
 	if !isRunning || due.After(c.now) {
 		return "", false

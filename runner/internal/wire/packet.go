@@ -30,9 +30,9 @@ type LinkHead struct {
 	IsKnown bool          // false if the sender runs such a release
 	Tick    time.Duration // of its countdowns; 0: it has none
 
-	Previous int  // the number of the last packet with messages that the transport has accepted; 0: none
-	IsRepeat bool // an earlier attempt can have arrived
-	ToRun    int  // the run of the receiver that the sender knew before the first such attempt
+	// These are as in delivery.Sender. v0.1.6 neither sends nor reads RetriedAt.
+	Previous, ToRun, RetriedAt int
+	IsRepeat                   bool
 
 	// These are for tcp: see births.go in package link.
 	IsRestart bool
@@ -44,7 +44,7 @@ type LinkHead struct {
 func (h LinkHead) Append(dst []byte) []byte {
 	dst = AppendNumbers(dst, int(h.Tick), h.Previous, bit(h.IsRepeat), h.ToRun, bit(h.IsRestart))
 	dst = AppendNumbers(dst, h.Addressee.Birth, bit(h.Addressee.IsHearsay), len(h.Births))
-	return AppendNumbers(dst, h.Births...)
+	return AppendNumbers(AppendNumbers(dst, h.Births...), h.RetriedAt)
 }
 
 // ReadLinkHead returns what follows the stamps, or the zero value.
@@ -60,6 +60,9 @@ func ReadLinkHead(stamps []byte, agents int) LinkHead {
 	}
 	if d.HasFailed {
 		return LinkHead{}
+	}
+	if len(d.Rest) > 0 {
+		h.RetriedAt = d.Int()
 	}
 	return h
 }
