@@ -1,6 +1,7 @@
 package explorer_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -78,5 +79,35 @@ func TestARareResultOfARepeatedCallCounts(t *testing.T) {
 		if !isRight {
 			t.Errorf("%s: the error is %v, want %q", name, err, c.says)
 		}
+	}
+}
+
+func TestNoHandlerUsesUpTheOrderTestsOfAnother(t *testing.T) {
+	// The batches differ in their sizes and contents. They keep the flush back until the end.
+	type progress struct{ Batches int }
+	const batches = 40
+	batch := action("batch", func(s progress) (progress, []model.Message[ticket], bool) {
+		sent := append(send(2, ticket{1}), slices.Repeat(send(2, ticket{2}), 1+s.Batches)...)
+		return progress{s.Batches + 1}, sent, s.Batches < batches
+	})
+	calls := 0
+	flush := action("flush", func(s progress) (progress, []model.Message[ticket], bool) {
+		if s.Batches != batches {
+			return s, nil, false
+		}
+		sent := append(send(2, ticket{1}), send(2, ticket{2})...)
+		calls++
+		if calls == 5 {
+			slices.Reverse(sent)
+		}
+		return progress{batches + 1}, sent, true
+	})
+	sender := scripted[progress, ticket]{actions: append(batch, flush...)}
+	sys := systemOf(model.Of(sender), model.Of(scripted[int, ticket]{}))
+	sys.Network = model.Fifo
+	o := explorer.Options{Depth: new(batches + 2), CheapLabels: true}
+	_, err := explorer.ExploreCopies(t.Context(), sys, o)
+	if err == nil || !strings.Contains(err.Error(), "to one receiver in another order") {
+		t.Errorf("the error is %v", err)
 	}
 }

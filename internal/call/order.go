@@ -66,6 +66,10 @@ const (
 	orderRepetitions = 128
 
 	mostOrderTests = 32 // of each quota, which then costs about as many calls as alwaysChecked
+
+	// One handler with many batches can use up the quotas before another sends at all. So each has
+	// this many tests of the grain bySizeInQueue, also beyond the quota.
+	leastQueueTests = 4
 )
 
 // orders knows which handlers send in the order of a map. A Caller shares it with its forks.
@@ -76,6 +80,8 @@ type orders struct {
 	varies   map[handler]variation
 	isTested map[sending]bool
 	tests    map[quota]int
+
+	queueTests map[handler]int // of the grain bySizeInQueue
 }
 
 type handler struct {
@@ -144,7 +150,10 @@ func sharesQueue(n model.Network, sent []Envelope) bool {
 }
 
 func newOrders(sys *model.System) *orders {
-	o := &orders{varies: map[handler]variation{}, isTested: map[sending]bool{}, tests: map[quota]int{}}
+	o := &orders{
+		varies: map[handler]variation{}, isTested: map[sending]bool{},
+		tests: map[quota]int{}, queueTests: map[handler]int{},
+	}
 	for _, n := range sys.Agents {
 		seen := map[reflect.Type]bool{}
 		hasMap := containsMap(n.StateType(), seen) || containsMap(n.BodyType(), seen) || containsMap(audit.AgentType(n), seen)
@@ -208,8 +217,14 @@ func (o *orders) fix(n model.Network, site Site, outcomes []Outcome, again func(
 func (o *orders) lookUp(sendings []sending) (_ variation, needsTest bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	isDue := func(s sending) bool { return o.tests[s.quota] < mostOrderTests && !o.isTested[s] }
-	return o.varies[sendings[0].handler], slices.ContainsFunc(sendings, isDue)
+	return o.varies[sendings[0].handler], slices.ContainsFunc(sendings, o.isDue)
+}
+
+// isDue reports whether a sending needs a test. The caller must hold the mutex.
+func (o *orders) isDue(s sending) bool {
+	isInQuota := o.tests[s.quota] < mostOrderTests
+	isReserved := s.grain == bySizeInQueue && o.queueTests[s.handler] < leastQueueTests
+	return (isInQuota || isReserved) && !o.isTested[s]
 }
 
 // record stores the result of the test of some sendings.
@@ -219,6 +234,9 @@ func (o *orders) record(sendings []sending, varies variation) {
 	for _, s := range sendings {
 		if !o.isTested[s] {
 			o.tests[s.quota]++
+			if s.grain == bySizeInQueue {
+				o.queueTests[s.handler]++
+			}
 		}
 		o.isTested[s] = true
 		o.varies[s.handler] = max(o.varies[s.handler], varies)
