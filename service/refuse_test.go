@@ -42,6 +42,7 @@ func TestBadTests(t *testing.T) {
 		{Test[int]{New: build, Jobs: []Job[int]{job}}, "has no Fakes"},
 		{Test[int]{New: build, Fakes: []AnyFake{table}, Jobs: []Job[int]{job, {Name: "other"}}}, "job 2 of the service.Test needs a unique Name"},
 		{Test[int]{New: build, Jobs: []Job[int]{job}, Fakes: []AnyFake{table, table}}, "fake 2 of the service.Test is nil, or listed twice"},
+		{Test[int]{New: build, Fakes: []AnyFake{table}, Jobs: []Job[int]{job}, Options: explorer.Options{Search: 3}}, "a search of 3"},
 	} {
 		if _, _, err := explore(t, c.test); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("the error is %v, want %q", err, c.want)
