@@ -42,7 +42,8 @@ SLOWEST := Table PathsOfAllAlgorithms DrawingsOfLabelsLeaveTheStatus GroupOfAlgo
 	RandomShifts RandomChoices RandomEfforts RandomSymbolic RandomSimplerProofs ProofsAtRealSize RandomHuntsOfRuns RandomLoopsWithGrowth RandomStops RandomDeadMessages \
 	RandomEnvironmentsBreadthFirst HuntsRaiseNoAlarmAboutRuns ShiftsFindConstants RandomSystems RandomRefinements \
 	Soak Protocols DrawingsLeaveTheStatus DrawingsOfAllAlgorithms FiguresOfAllAlgorithms SampledViolations \
-	EveryAlgorithmRuns Shortcuts SparseAgreesWithTheReference ThreeNodesAndThreeActions NewClustersAndLatePackets MutationRecipe
+	EveryAlgorithmRuns Shortcuts SparseAgreesWithTheReference ThreeNodesAndThreeActions NewClustersAndLatePackets MutationRecipe \
+	LinksWithTwoPayments LinksWithTwoEnds LinksWithAGreeting
 REFERENCES := ^Test($(shell echo $(SLOWEST) | tr ' ' '|'))$$
 
 # The tests of service/internal/testonly/cases that differ under caulk check.

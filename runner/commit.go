@@ -74,24 +74,28 @@ func (a *agent) saveRoster() error {
 	return a.n.store.SaveChange(r, &same, a.kept)
 }
 
-// saveAtStop stores the queues of a node whose goroutines have ended. It writes the record whole,
-// so that earlier releases can read it. The state is durable already, so a failure is an error only
-// if it loses messages that the system needs.
+// saveAtStop stores the queues of a node whose goroutines have ended. The state is durable already,
+// so a failure is an error only if it loses messages that the system needs.
 func (a *agent) saveAtStop() error {
 	n := a.n
-	hasMessages := false
-	switch {
-	case n.links.KeepsQueues():
-		hasMessages = n.links.Seal()
-	case !n.store.HasJournal():
+	if n.links.KeepsQueues() {
+		hasMessages := n.links.Seal()
+		n.roster.IsUnsaved.Store(true)
+		if err := a.saveRoster(); err != nil {
+			if hasMessages && !unchecked.AllowsLoss(&n.c.System) {
+				return err
+			}
+			n.log.Printf("warning: the queues are not stored, so the next start can be as after a kill: %v", err)
+			return nil
+		}
+	}
+	if !n.store.HasJournal() {
 		return nil
 	}
-	err := n.store.Save(a.stored())
-	needsMessages := hasMessages && !unchecked.AllowsLoss(&n.c.System)
-	if err == nil || needsMessages {
-		return err
+	// This write is apart from that of the queues, because it needs much more room.
+	if err := n.store.Save(a.stored()); err != nil {
+		n.log.Printf("warning: the data stays a journal, which releases before v0.1.3 cannot read: %v", err)
 	}
-	n.log.Printf("the last write has failed, so the next start can be as after a kill: %v", err)
 	return nil
 }
 

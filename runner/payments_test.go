@@ -79,6 +79,12 @@ func TestARetryAfterAWipeIsReported(t *testing.T) {
 		p.start(2)
 		p.expect(2, "ten", true)
 		p.expectDuplicates(true)
+
+		p.restart(2, (*Node).Stop) // it knows its numbers again
+		p.log = lines{}
+		p.disturb(2, losesResponse)
+		p.send(1, "more")
+		p.expect(2, "tenmore", false)
 	})
 }
 
@@ -197,11 +203,18 @@ func TestStoredQueuesFreeTheirSpace(t *testing.T) {
 		p.send(1, word)
 		p.end(1, (*Node).Stop)
 		sealed := size()
+		file := filepath.Join(p.data[1], DiskName)
+		if err := os.Chmod(file, 0o666); err != nil {
+			t.Fatal(err)
+		}
 		p.start(2)
 		p.start(1)
 		p.expect(2, word, false)
 		if sealed < int64(len(word)) || size() > usual {
 			t.Errorf("the file had %d bytes, then %d with the queue, and now %d", usual, sealed, size())
+		}
+		if info, err := os.Stat(file); err != nil || info.Mode() != 0o666 {
+			t.Errorf("the file has lost its mode: %v, %v", info, err)
 		}
 	})
 }

@@ -16,8 +16,8 @@ type Storage interface {
 	Load() ([]byte, error)
 
 	// Save replaces the record. It must return nil only when the new record is durable. If it
-	// returns an error, the node ends with this error, and does not call Save again. The storage
-	// can keep the slice.
+	// returns an error, the node ends with this error, and does not call Save again. For an error
+	// during a stop, see Node.Wait. The storage can keep the slice.
 	//
 	// No other node may use the record at the same time. If several processes can access the
 	// storage, it needs a lock, or must return an error if another process has saved meanwhile.

@@ -29,7 +29,9 @@ import (
 //
 // Only a receiver that has lost its storage depends on the error. [ErrStopped] and the error of a
 // net.Dial claim that the packet has not arrived, so it takes the messages, and reports a possible
-// duplicate in [Status].Unchecked. After any other error, it drops them, and reports a loss.
+// duplicate in [Status].Unchecked. After any other error, it drops them, and reports a loss. It
+// learns of its loss from [Config].Incarnation, or from a peer that has had a packet of it. Without
+// either, it takes itself for new, and reports nothing.
 //
 // Blocking: Send can block. This delays only messages to the same receiver. It must return soon
 // after ctx is done, which means that the node has ended; the packet is then lost.

@@ -4,7 +4,7 @@
 package delivery
 
 // A link sends one packet at a time, and repeats it under the same number until the transport
-// accepts it. The receiver ignores each packet that is not later than all those it has had. So no
+// accepts it. The receiver ignores each packet that is not later than the last that it has had. So no
 // message counts twice, whatever the transport does or says, while the receiver knows its numbers.
 //
 // A receiver that has lost them is uncertain. It must then believe the errors of the transport: it
@@ -78,10 +78,9 @@ type Receiver struct {
 	Number      int  `json:"number"`
 	IsUncertain bool `json:"uncertain,omitempty"` // an earlier run can have had later packets
 
-	// These are the highest of all packets before the last. An incarnation can fall after a wipe,
-	// and a number after a restart with a lagging clock.
+	// TopIncarnation is the highest of all packets before the last. An incarnation can fall after a
+	// wipe, and a copy of an earlier packet must not seem new then.
 	TopIncarnation int `json:"top_incarnation,omitempty"`
-	TopNumber      int `json:"top_number,omitempty"`
 }
 
 // Fate says what becomes of the messages of a packet.
@@ -90,7 +89,7 @@ type Fate int
 // The agent gets the messages only with Taken and Believed.
 const (
 	Taken     Fate = iota
-	Believed       // they count twice if an error of the transport was wrong, which must be reported
+	Believed       // taken on the word of a transport's error; a possible duplicate must be reported
 	Doubted        // an earlier run can have had them, so their loss must be reported
 	Ignored        // they have arrived before, or a later packet has shown a gap in their place
 	Overtaken      // they are late, and no packet of their release shows a gap, so they must be reported
@@ -100,13 +99,14 @@ const (
 func (r Receiver) Receive(p Packet, run Run) (next Receiver, fate Fate, hasGap bool) {
 	next = Receiver{
 		Incarnation: p.Incarnation, Number: p.Number,
-		TopIncarnation: max(r.TopIncarnation, r.Incarnation), TopNumber: max(r.TopNumber, r.Number),
+		TopIncarnation: max(r.TopIncarnation, r.Incarnation),
 		// The sender has finished all earlier packets before it addresses this run.
 		IsUncertain: r.IsUncertain && p.ToRun != run.ID,
 	}
-	follows := p.Incarnation == r.Incarnation && p.Number > r.Number
-	isNew := follows || p.Incarnation > next.TopIncarnation || p.Number > next.TopNumber
-	// An earlier run can have had the packets in between, also those after a late copy.
+	// A number can fall after a restart with a lagging clock. The roster keeps out the earlier run.
+	isNew := p.Number > r.Number || p.Incarnation > next.TopIncarnation
+	// The missing packets can have reached an earlier run, unless this run has had one that is younger
+	// than itself.
 	mayHaveHadGap := r.IsUncertain && r.Number < run.Began
 	hasGap = p.Previous > r.Number && !mayHaveHadGap
 	isOlderThanRun := run.HasOwnTransport && !p.IsBare && max(p.Number, p.RetriedAt) < run.Began

@@ -100,19 +100,28 @@ func prove(t *testing.T, payments, greetings, ends int) {
 	})
 }
 
-func TestOnePayment(t *testing.T) { prove(t, 1, 0, 1) }
+// This is the quick form of the proofs below.
+func TestOnePaymentWithATransport(t *testing.T) {
+	_, own, _ := settings(1, 0, 1)
+	scenario.Run(t, []scenario.Case{{Name: "one end", System: own.system(), Want: scenario.Want{Verdict: explorer.Holds, Strict: true}}})
+}
 
-func TestTwoPayments(t *testing.T) {
+func TestOnePayment(t *testing.T) {
+	longtest.Require(t)
+	prove(t, 1, 0, 1)
+}
+
+func TestLinksWithTwoPayments(t *testing.T) {
 	longtest.Require(t)
 	prove(t, 2, 0, 1)
 }
 
-func TestTwoEnds(t *testing.T) {
+func TestLinksWithTwoEnds(t *testing.T) {
 	longtest.Require(t)
 	prove(t, 1, 0, 2)
 }
 
-func TestAGreeting(t *testing.T) {
+func TestLinksWithAGreeting(t *testing.T) {
 	longtest.Require(t)
 	prove(t, 1, 1, 1)
 }

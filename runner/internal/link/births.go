@@ -76,10 +76,19 @@ func (b *births) learn(from model.ID, theirs []int) (isClockBehind bool) {
 	}
 	r := *b.known
 	r.births, r.peers = slices.Clone(r.births), slices.Clone(r.peers)
-	own := r.births[r.self-1]
+	own, heardOf := r.births[r.self-1], 0
+	theirs = theirs[:min(len(theirs), len(r.births))]
+	if int(r.self) <= len(theirs) {
+		heardOf = theirs[r.self-1]
+	}
+	// A broker can have kept a packet since before a restart of this node. Such a packet makes no
+	// connection, because its sender can have restarted earlier still.
+	isFirstRun := !r.isRestart && heardOf == 0
+	isContact := heardOf == own || isFirstRun
 	for i, birth := range theirs {
 		id, peer := model.ID(i+1), &r.peers[i]
 		r.births[i] = max(r.births[i], birth)
+		isConnected := id == from && isContact
 		switch {
 		case birth == 0:
 		case id == r.self:
@@ -87,7 +96,7 @@ func (b *births) learn(from model.ID, theirs []int) (isClockBehind bool) {
 			isClockBehind = birth > own
 		case peer.birth != 0 && birth > peer.birth:
 			*peer = peerRun{birth: r.births[i], isSecond: true}
-		case peer.birth == 0 && (id == from || birth > own): // hearsay of an earlier birth can be outdated
+		case peer.birth == 0 && (isConnected || birth > own): // hearsay of an earlier birth can be outdated
 			peer.birth = r.births[i]
 		}
 	}

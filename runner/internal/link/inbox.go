@@ -65,11 +65,12 @@ func newInbox(sys *model.System) *Inbox {
 
 // receipt says what has become of a packet.
 type receipt struct {
-	from      model.ID
-	fate      delivery.Fate
-	hasGap    bool
-	displaced int             // older messages that were dropped to make room
-	held      <-chan struct{} // is closed when the packet may be confirmed; nil: it may be now
+	from        model.ID
+	fate        delivery.Fate
+	hasGap      bool
+	isUncertain bool            // see delivery.Receiver
+	displaced   int             // older messages that were dropped to make room
+	held        <-chan struct{} // is closed when the packet may be confirmed; nil: it may be now
 }
 
 // receive adds the messages of a packet, if package delivery says so.
@@ -78,6 +79,7 @@ func (b *Inbox) receive(from model.ID, p delivery.Packet, run delivery.Run, even
 	defer b.mu.Unlock()
 	s, r := &b.senders[from-1], receipt{from: from}
 	s.Receiver, r.fate, r.hasGap = s.Receive(p, run)
+	r.isUncertain = s.IsUncertain
 	if len(events) == 0 {
 		return r
 	}
@@ -124,6 +126,7 @@ func (b *Inbox) Forget() {
 	for i := range b.senders {
 		b.senders[i].IsUncertain = true
 	}
+	b.seal = b.seal.Arrive() // a stored seal has the former numbers, so it must go
 }
 
 // Request adds a client's request. It returns false if the queue is full, or too slow for the request.

@@ -87,7 +87,8 @@ func (n *Net) enqueue(h wire.Head, events []Event) receipt {
 		n.drop(len(events), h.From, "a later packet has overtaken them")
 	}
 	isToEarlierRun := n.c.System.Network == model.TCP && h.Link.ToRun != run.ID
-	isMisaddressed := r.fate == delivery.Doubted || isToEarlierRun
+	staysUncertain := run.DeliversOnce && r.isUncertain
+	isMisaddressed := staysUncertain || isToEarlierRun
 	if isMisaddressed && len(events) > 0 && run.HasOwnTransport { // with HTTP, the response tells the sender of this run
 		n.linkTo(h.From).mustGreet()
 	}
@@ -123,7 +124,7 @@ func (n *Net) readMessages(h wire.Head, messages []wire.Message) (received []Eve
 	return received, answers, nil
 }
 
-// Hear is roster.hear, with its consequences for this node.
+// Hear passes the stamps of a peer to the roster, and carries out its decision.
 func (n *Net) Hear(peer model.ID, stamps []byte, h wire.LinkHead) (d continuity.Decision, isNews bool) {
 	d, isNews = n.c.Roster.Hear(peer, stamps)
 	if d.IsStranger {
@@ -143,7 +144,7 @@ func (n *Net) Hear(peer model.ID, stamps []byte, h wire.LinkHead) (d continuity.
 	return d, isNews
 }
 
-// admit is hear for a packet with a number of messages. It reports whether the agent gets them.
+// admit calls Hear for a packet with so many messages, and reports whether the roster lets them in.
 func (n *Net) admit(h wire.Head, messages int) bool {
 	d, isNews := n.Hear(h.From, h.Stamps, h.Link)
 	isRestart := isNews && d.IsAgreed && n.c.Transport == nil // the greeting shows whether the peer still has its address

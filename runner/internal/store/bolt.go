@@ -152,7 +152,7 @@ func (b *boltFile) Save(record []byte) error {
 	isFirst := !b.hasSaved
 	b.hasSaved = true
 	if b.db == nil {
-		if err := b.create(record, 0o600); err != nil {
+		if err := b.create(record, nil); err != nil {
 			return fmt.Errorf("cannot write %s: %w", b.name, wholefile.Bare(err))
 		}
 		_, err := b.Load()
@@ -174,7 +174,7 @@ func (b *boltFile) saveAndShrink(record []byte) error {
 	if err != nil || info.Size() <= usualSize {
 		return b.update(putWhole(record))
 	}
-	if err := b.create(record, info.Mode()); err != nil {
+	if err := b.create(record, info); err != nil {
 		return b.update(putWhole(record))
 	}
 	defer b.db.Close() // keeps the old file locked until the new one is
@@ -215,7 +215,8 @@ func putIn(tx *bbolt.Tx, bucket, key, value []byte) error {
 }
 
 // create writes a temporary file first, so that the final file is always complete. Load makes its name durable.
-func (b *boltFile) create(record []byte, mode os.FileMode) (err error) {
+// The file gets the owner and the mode of the one that it replaces, unless that is nil.
+func (b *boltFile) create(record []byte, replaced os.FileInfo) (err error) {
 	unfinished := b.name + ".new"
 	if err := os.Remove(unfinished); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
@@ -225,12 +226,17 @@ func (b *boltFile) create(record []byte, mode os.FileMode) (err error) {
 			_ = os.Remove(unfinished) // otherwise the next attempt removes it
 		}
 	}()
-	db, err := bbolt.Open(unfinished, mode, &bbolt.Options{Timeout: time.Second})
+	db, err := bbolt.Open(unfinished, 0o600, &bbolt.Options{Timeout: time.Second})
 	if err != nil {
 		return err
 	}
 	if err := errors.Join(db.Update(b.withRoster(putWhole(record))), db.Close()); err != nil {
 		return err
+	}
+	if replaced != nil {
+		if err := errors.Join(copyOwner(unfinished, replaced), os.Chmod(unfinished, replaced.Mode())); err != nil {
+			return err
+		}
 	}
 	return os.Rename(unfinished, b.name)
 }
