@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -46,7 +47,7 @@ func (c *cluster) start() error {
 			Trace: filepath.Join(c.o.Dir, "trace"), Timer: c.o.Timer, Timers: c.o.Timers, Faults: c.o.Faults,
 			Log: func(line string) {
 				// A run has new ports, which no earlier cluster knows. With a name, caulk node would refuse its data.
-				if c.o.Log != nil && line != unchecked.Unnamed {
+				if c.o.Log != nil && !strings.HasSuffix(line, unchecked.Unnamed) {
 					c.o.Log(c.o.System.NameOf(id) + ": " + line)
 				}
 			},

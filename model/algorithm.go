@@ -33,7 +33,7 @@ type Algorithm struct {
 	Params []Param // in addition to the number of agents
 
 	// Deployed contains defaults for agents that run on a real network, where limits that
-	// keep the model finite are not wanted.
+	// keep the model finite are not wanted. Deploy applies them.
 	Deployed map[string]int
 
 	// CommandDefaults contains further such defaults, which only the commands node and run use. It is for a new parameter
@@ -85,11 +85,13 @@ func (a *Algorithm) System(c Config) (System, error) {
 	if a.Make == nil {
 		return System{}, fmt.Errorf("the algorithm %q has no Make", a.Name)
 	}
+	given := c.Params
 	c, err := a.complete(c)
 	if err != nil {
 		return System{}, err
 	}
 	s := a.Make(c)
+	s.bounds = a.boundsOf(c, given)
 	if c.Agents != 0 && c.Agents != len(s.Agents) {
 		return System{}, fmt.Errorf("%s has %s%s, not %d", a.Name, agents(len(s.Agents)), a.formatParams(c.Params), c.Agents)
 	}

@@ -90,7 +90,8 @@ type NodeAction struct {
 	Do    func(state any) (r Result, enabled bool)
 	Ticks int // the duration of an Expiry; 0 for other actions
 
-	Awaits func(state any) string // nil if Action.Awaits is nil
+	Awaits        func(state any) string // nil if Action.Awaits is nil
+	AwaitsSilence bool
 
 	entry uintptr // of Action.Do
 	due   Budget  // of an Expiry; see Due

@@ -38,7 +38,8 @@ func Of[S, M any](agent Agent[S, M]) Node {
 				}
 				return untyped(s, sent), true
 			}
-			n.addAction(NodeAction{Name: a.Name, Kind: a.Kind, Fair: a.Fair, Do: do, Awaits: untypedAwaits(a.Awaits)}, a.Do, a.expiry)
+			action := NodeAction{Name: a.Name, Kind: a.Kind, Fair: a.Fair, Do: do, Awaits: untypedAwaits(a.Awaits), AwaitsSilence: a.AwaitsSilence}
+			n.addAction(action, a.Do, a.expiry)
 		}
 	}
 	n.findMethods()

@@ -108,8 +108,9 @@ type System struct {
 	// Concurrent is only for caulk's engine. It contains the code that AllowConcurrentCalls has permitted.
 	Concurrent *System
 
-	original  *System    // see Original
-	algorithm *Algorithm // that has made it, if it has local parameters; otherwise nil
+	original  *System     // see Original
+	algorithm *Algorithm  // that has made it, if it has local parameters; otherwise nil
+	bounds    *testBounds // nil unless its algorithm has Deployed
 
 	// Symmetric lists classes of interchangeable agents, for a search with symmetry. Exchanging two agents of a
 	// class, and their IDs in all states and messages, must change nothing in what any agent or the observer does.

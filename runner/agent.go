@@ -34,6 +34,7 @@ type agent struct {
 
 	runs     *link.Runs // as the node knew them before the current step
 	timeouts int        // of this incarnation
+	starved  []string   // the timers of which the log has warned
 	isFresh  bool       // the agent has only begun, without a value
 
 	probes, persists pacer
@@ -60,6 +61,7 @@ func (a *agent) head() tracelog.Head {
 		Schema: tracelog.Schema, Setting: trace.SettingOf(m.Sys), Point: a.Point, Local: slices.Sorted(maps.Keys(m.Sys.LocalParams())),
 		States: m.StateTypes[a.Agent-1], Messages: m.Messages, Migrations: m.Migrations(a.Agent), Tick: a.n.tick, At: time.Now().UnixMicro(),
 	}
+	h.Outside = a.n.c.standIns()
 	if a.Seq > 0 {
 		h.State = a.encoded()
 	}
@@ -126,12 +128,14 @@ func (e *AgentError) Error() string {
 // stepError returns the error for a step that failed, with the state and message, and records it in
 // the trace.
 func (a *agent) stepError(s tracelog.Step, err error) error {
-	text := cmp.Or(s.Action, s.Move)
+	move, state := cmp.Or(s.Action, s.Move), ""
+	text := move
 	if s.Message != nil {
 		text += fmt.Sprintf(" of %s from %d", abridge(a.n.machine.Body.MustDecode(string(s.Message.Body))), s.Message.From)
 	}
 	if a.state != nil {
-		text += " in state " + abridge(a.state)
+		state = abridge(a.state)
+		text += " in state " + state
 	}
 	failed := tracelog.Panic{Point: s.Point, Move: s.Move, Action: s.Action, Value: s.Value, Message: s.Message, Reason: err.Error(), At: s.At}
 	failed.Seq-- // the last complete step
@@ -139,7 +143,9 @@ func (a *agent) stepError(s tracelog.Step, err error) error {
 	if panicked, ok := errors.AsType[*call.PanicError](err); ok {
 		failed.Reason, failed.Stack, how = panicked.Value, panicked.Stack, " panics: "
 	}
-	return &AgentError{Point: s.Point, Reason: text + how + cut(failed.Reason) + a.n.tracer.panicked(failed), Stack: failed.Stack}
+	cause := how + cut(failed.Reason)
+	reason := call.CauseFirst(move+cause, text+cause, state)
+	return &AgentError{Point: s.Point, Reason: reason + a.n.tracer.panicked(failed), Stack: failed.Stack}
 }
 
 // abridge returns a state or a message for an error, which goes into a log.

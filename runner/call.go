@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"reflect"
 	"slices"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/call"
@@ -36,16 +38,32 @@ var (
 //
 // This method and the other methods with a context are safe for concurrent use.
 func (n *Node) Call(ctx context.Context, request any) (reply any, err error) {
-	return n.call(ctx, n.callers.newID(), request, func(reply any) any { return reply })
+	n.checkType("Call", request)
+	began := time.Now()
+	reply, err = n.call(ctx, n.callers.newID(), request, func(reply any) any { return reply })
+	n.api.Count(clientapi.CallPath, began, err)
+	return reply, err
+}
+
+// checkType panics unless a value is a message of the algorithm.
+func (n *Node) checkType(method string, message any) {
+	got, want := reflect.TypeOf(message), n.node.BodyType()
+	fitsInterface := want.Kind() == reflect.Interface && (got == nil || got.Implements(want))
+	if got != want && !fitsInterface {
+		panic(fmt.Sprintf("runner: %s has got a %v, but the agent's messages have the type %v: pass such a value; with runner.As, the compiler checks that", method, got, want))
+	}
 }
 
 // Send is Call without a reply. It returns when the effect of the message is durable.
 func (n *Node) Send(ctx context.Context, message any) error {
+	n.checkType("Send", message)
+	began := time.Now()
 	text, err := n.machine.Body.Append(nil, message)
-	if err != nil {
-		return err
+	if err == nil {
+		err = n.request(ctx, n.links.Delivery(n.callers.newID(), nil, text).Step)
 	}
-	return n.request(ctx, n.links.Delivery(n.callers.newID(), nil, text).Step)
+	n.api.Count(clientapi.SendPath, began, err)
+	return err
 }
 
 // Propose calls the agent's method Start with a value. A search does that only once, on a fresh agent, so the node
@@ -76,7 +94,7 @@ func (n *Node) Input(ctx context.Context, action string) error {
 // or is given up, the node then gets the key "caulk/readyz", so that the agent need not keep the answer.
 func (n *Node) Ask(ctx context.Context, client int, r model.Request) (model.Answer, error) {
 	if !n.node.Serves() {
-		return model.Answer{}, fmt.Errorf("agent %d of %s serves no clients: %w", n.c.Self, n.c.System.Name, errors.ErrUnsupported)
+		return model.Answer{}, fmt.Errorf("agent %d of %s serves no clients: %w: puts and gets need a model.Server; use Node.Call for the agent's own messages", n.c.Self, n.c.System.Name, errors.ErrUnsupported)
 	}
 	if client < 0 || client >= maxClients || r.Number < 0 || r.Number > math.MaxInt32 || (client > 0) != (r.Number > 0) {
 		return model.Answer{}, errClient

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -225,7 +226,7 @@ func (n *Node) routeAnswer(m wire.Message) {
 		return
 	}
 	switch {
-	case isChosen && home != n.c.Self:
+	case isChosen && slices.Contains(n.peers, home):
 		n.links.SendAnswer(home, m)
 	case isNamed && len(n.peers) > 0: // it can be at any node
 		m.Request = n.callers.requestOf(m)

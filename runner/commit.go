@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
@@ -78,14 +79,14 @@ func (a *agent) saveRoster() error {
 // so a failure is an error only if it loses messages that the system needs.
 func (a *agent) saveAtStop() error {
 	n := a.n
-	if n.links.KeepsQueues() {
+	if n.links.SealsAtStop() {
 		hasMessages := n.links.Seal()
 		n.roster.IsUnsaved.Store(true)
 		if err := a.saveRoster(); err != nil {
 			if hasMessages && !unchecked.AllowsLoss(&n.c.System) {
 				return err
 			}
-			n.log.Printf("warning: the queues are not stored, so the next start can be as after a kill: %v", err)
+			n.log.Warnf("the queues are not stored, so the next start can be as after a kill: %v", err)
 			return nil
 		}
 	}
@@ -94,7 +95,7 @@ func (a *agent) saveAtStop() error {
 	}
 	// This write is apart from that of the queues, because it needs much more room.
 	if err := n.store.Save(a.stored()); err != nil {
-		n.log.Printf("warning: the data stays a journal, which releases before v0.1.3 cannot read: %v", err)
+		n.log.Warnf("the data stays a journal, which releases before v0.1.3 cannot read: %v", err)
 	}
 	return nil
 }
@@ -110,6 +111,7 @@ func (a *agent) stored() store.Record {
 
 // send lets the messages and answers of the committed steps leave the node.
 func (a *agent) send() {
+	hasSteps := a.committed != a.Seq
 	a.committed = a.Seq
 	a.n.vitals.steps.Store(int64(a.Seq))
 	for _, m := range a.out {
@@ -119,18 +121,21 @@ func (a *agent) send() {
 		a.n.links.Flush()
 	}
 	a.out = nil
+	if hasSteps {
+		a.n.reviewWaiters()
+	}
 	a.answer(nil)
 }
 
 // deliver sends a message to an agent, possibly this one, or to a client.
 func (n *Node) deliver(m wire.Message) {
 	switch {
-	case m.To == n.c.Self:
-		n.links.Send(m)
-	case n.c.System.Has(m.To) == nil:
+	case slices.Contains(n.peers, m.To):
 		for _, m.Due = range n.faults[m.To].copies(time.Now()) {
 			n.links.Send(m)
 		}
+	case n.c.System.Has(m.To) == nil:
+		n.links.Send(m)
 	default:
 		n.routeAnswer(m)
 	}

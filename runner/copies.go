@@ -38,11 +38,12 @@ func (a *agent) copyOfState() (state any, parts int) {
 // reviewTimers starts and stops the timers. While the probes pause, it only starts the running ones again.
 func (a *agent) reviewTimers() {
 	a.owesProbes = !a.probes.isReady()
+	isPossible := a.canAct
 	if a.owesProbes {
-		a.schedule.Review(a.schedule.IsRunning, a.awaits)
-		return
+		isPossible = a.schedule.IsRunning
 	}
-	a.schedule.Review(a.canAct, a.awaits)
+	a.schedule.Review(isPossible, a.awaits)
+	a.warnIfStarved()
 }
 
 func (a *agent) canAct(action string) bool {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"net"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -351,7 +350,7 @@ func TestANodeWithoutANameWarns(t *testing.T) {
 			t.Errorf("the log of the cluster %q is %q", s.c.Cluster, s.said)
 		}
 	}
-	if s := newShop(t, nil); slices.Contains(s.said, unchecked.Unnamed) {
+	if s := newShop(t, nil); s.logged(unchecked.Unnamed) > 0 {
 		t.Error("a node without peers warns")
 	}
 }

@@ -170,7 +170,7 @@ func failing(t *testing.T, spoil func(*os.File)) error {
 	c := s.c
 	c.Listener, c.Clients = nil, nil
 	again := &Node{c: c, machine: s.machine, node: s.node}
-	again.roster = roster.New(&again.c.System, again.c.Self)
+	again.roster = roster.New(&again.c.System, c.members(), again.c.Self)
 	again.openLinks()
 	r, found, err := again.openStorage()
 	if err != nil {

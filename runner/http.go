@@ -15,9 +15,13 @@ func newClientPort(n *Node) *port.Port {
 		credentials = nil
 	}
 	p := port.New(port.Clients(), n.c.Clients, credentials, n.c.AllowHosts, n.log)
-	p.Handler = newClientAPI(n).Routes()
+	p.Handler = n.api.Routes()
 	return p
 }
+
+// Monitor returns a handler for GET /metrics, /healthz and /readyz, for a server of the program. They
+// are as on the port [Config].Clients, but the handler checks no access.
+func (n *Node) Monitor() http.Handler { return n.api.MonitorRoutes() }
 
 func newClientAPI(n *Node) *clientapi.API {
 	return clientapi.New(clientapi.Backend{

@@ -282,7 +282,7 @@ func (s *shop) greet(as model.ID) friend {
 }
 
 func (s *shop) packetIdentity() wire.Identity {
-	return wire.PacketIdentity(s.machine, s.c.Cluster, s.c.Self)
+	return wire.PacketIdentity(s.machine, s.c.members(), s.c.Cluster, s.c.Self)
 }
 
 // packet returns a packet for this node.

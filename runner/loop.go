@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"log/slog"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -29,7 +30,7 @@ func (a *agent) run() error {
 	defer func() {
 		if p := recover(); p != nil { // a bug in this package
 			where := n.tracer.panicked(tracelog.Panic{Point: a.Point, Reason: fmt.Sprint(p), Stack: string(debug.Stack()), At: time.Now().UnixMicro()})
-			n.log.Printf("the node panics: %v%s", p, where)
+			n.log.Logf(slog.LevelError, "the node panics: %v%s", p, where)
 			panic(p)
 		}
 	}()

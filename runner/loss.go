@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -44,7 +45,7 @@ func (n *Node) logIncarnation() {
 	stored, _ := n.roster.Own()
 	switch given := n.c.Incarnation; {
 	case given > stored.Override:
-		n.log.Printf("--incarnation %d is used: peers that have not seen this number accept %s, whatever it has lost; %s", given, n.dataName(), advice)
+		n.log.Logf(slog.LevelWarn, "--incarnation %d is used: peers that have not seen this number accept %s, whatever it has lost; %s", given, n.dataName(), advice)
 	case given > 0:
 		n.log.Printf("--incarnation %d excuses nothing, because %s has used the number %d; %s", given, n.dataName(), stored.Override, advice)
 	}
@@ -54,10 +55,10 @@ func (n *Node) logIncarnation() {
 func (n *Node) logName() {
 	isPeer := func(id model.ID) bool { return n.c.Transport != nil || n.c.Peers[id] != "" }
 	if n.c.Cluster == "" && slices.ContainsFunc(n.peers, isPeer) {
-		n.log.Printf("%s", unchecked.Unnamed)
+		n.log.Warnf("%s", unchecked.Unnamed)
 	}
 	if n.c.FormerCluster != "" {
-		n.log.Printf("give --former-cluster for one start only: with it, this node also accepts an old folder of %s", wire.DescribeCluster(n.c.FormerCluster))
+		n.log.Logf(slog.LevelWarn, "give --former-cluster for one start only: with it, this node also accepts an old folder of %s", wire.DescribeCluster(n.c.FormerCluster))
 	}
 }
 
@@ -100,7 +101,7 @@ func (n *Node) warnIfUnconfirmed() {
 		timers.Sleep(n.stopping, confirmTime, nil)
 		peers := slices.DeleteFunc(n.roster.Unconfirmed(), isSkipped)
 		if len(peers) > 0 && n.stopping.Err() == nil {
-			n.log.Printf("warning: the agents %v have not confirmed the data of this node yet: if it was emptied or restored, the node can give wrong answers; see \"unconfirmed\" in its status", peers)
+			n.log.Warnf("the agents %v have not confirmed the data of this node yet: if it was emptied or restored, the node can give wrong answers; see \"unconfirmed\" in its status", peers)
 		}
 		named = append(named, peers...)
 	}
@@ -132,9 +133,10 @@ func (a *agent) awaitAccusers() {
 	if err == nil {
 		return
 	}
-	n.log.Printf("warning: %v", err)
+	n.log.Warnf("%v", err)
 	isRequest := func(e *link.Event) bool { return e.Step.Message == nil || e.Step.Message.Ref == nil }
 	for err != nil && n.stopping.Err() == nil && !n.roster.IsAccused.Load() {
+		n.reviewWaiters()
 		e, ok := n.inbox.Pop(false, isRequest)
 		switch {
 		case !ok:
@@ -185,9 +187,9 @@ func (a *agent) remedyLoss() error {
 	case !c.Self.MayBeWiped:
 		n.reports.AddFault(model.Wipes, "has lost its state")
 	case n.reports.CheckLimit(model.Wipes):
-		n.log.Printf("%s; the system allows that, so it goes on as after a wipe", loss)
+		n.log.Logf(slog.LevelWarn, "%s; the system allows that, so it goes on as after a wipe", loss)
 	default:
-		n.log.Printf("%s; it goes on as after a wipe, although the system allows no more of them", loss)
+		n.log.Logf(slog.LevelWarn, "%s; it goes on as after a wipe, although the system allows no more of them", loss)
 	}
 	// Wipe and SetAside begin again without a state. That loses nothing: the node has stored none, or has just kept a copy.
 	if c.Remedy != continuity.CarryOn {

@@ -66,6 +66,7 @@ func (n *Node) expose(e *clientapi.Exposition) {
 	e.Single("dropped_messages_total", "Messages to this agent that were dropped.", float64(n.links.Dropped.Load()))
 	e.Single("dropped_answers_total", "Messages to clients that were dropped.", float64(n.links.DroppedAnswers.Load()))
 	n.exposeReports(e)
+	n.exposeCalls(e)
 	e.Single("unconfirmed_peers", "Peers that have not accepted the data of this node since its start.", float64(len(n.roster.Unconfirmed())))
 	e.Single("accusing_peers", "Peers that know this node with other data, so that it serves nothing.", float64(len(n.roster.Accusers())))
 	perPeer := func(name, help string, value func(link.Status) float64) {
@@ -97,4 +98,22 @@ func (n *Node) exposeReports(e *clientapi.Exposition) {
 	for _, f := range reports.Faults() {
 		e.Sample(clientapi.OneIf(n.reports.Has(f)), clientapi.Label("fault", string(f)))
 	}
+}
+
+func (n *Node) exposeCalls(e *clientapi.Exposition) {
+	standIns := n.c.standIns()
+	if len(standIns) == 0 {
+		return
+	}
+	perStandIn := func(name, help string, value func(link.Calls) int) {
+		e.Family(name, help)
+		for _, id := range standIns {
+			role := clientapi.Label("role", n.c.System.Node(id).Role())
+			e.Sample(float64(value(n.links.Calls(id))), role, clientapi.Label("stand_in", fmt.Sprint(id)))
+		}
+	}
+	perStandIn("outside_calls_total", "Calls of the stand-in's player.", func(c link.Calls) int { return c.Made })
+	perStandIn("outside_failures_total", "Calls that have returned an error.", func(c link.Calls) int { return c.Failed })
+	perStandIn("outside_dropped_messages_total", "Messages to the stand-in, and results, that were dropped.", func(c link.Calls) int { return c.Dropped })
+	perStandIn("outside_waiting_messages", "Messages in the queue to the player.", func(c link.Calls) int { return c.Waiting })
 }

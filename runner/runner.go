@@ -7,7 +7,8 @@
 // the status. Many steps share one commit, so the disk does not limit the number of steps.
 // (Nightingale et al., "Rethink the Sync", OSDI 2006.)
 //
-// Go programs use [Node.Call] and similar methods; HTTP clients use the port in [Config].Clients.
+// A Go program talks to its agent through [As], and carries out its side effects with [Play]. HTTP
+// clients use the port in [Config].Clients.
 // [Transport] and [Storage] replace HTTP and the file on disk.
 //
 // The network can lose and delay messages, but never blocks a node: if another node is too slow,
@@ -20,6 +21,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"os"
 	"sync"
@@ -27,6 +29,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/clientapi"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
 	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
@@ -44,6 +47,11 @@ type Config struct {
 	// parameters (see model.Param). Its faults are those that can happen in this run; traces contain them.
 	System model.System
 	Self   model.ID
+
+	// Outside contains the roles (see model.Named) of the agents that only stand in for the world, such
+	// as a webhook or the clients, with their players. They must be the last agents. No node runs them,
+	// and they are no peers.
+	Outside map[string]Player
 
 	// Cluster is the name of the cluster; empty: none. It has up to 60 ASCII letters, digits, dots,
 	// hyphens and underscores. The node refuses packets with another name or none, and a record
@@ -91,7 +99,8 @@ type Config struct {
 	Incarnation int
 
 	// Explore is the command line that checks System. If a fault happens that System does not allow, the log and
-	// the status show it, with the flags for this fault. Empty: "explore", with the flags of the whole system.
+	// the status show it, with the flags for this fault. Empty: "explore", with the flags of the whole system,
+	// except for the parameters in model.Algorithm.Deployed.
 	Explore string
 
 	// Trace is the folder for the trace; empty: none.
@@ -115,6 +124,10 @@ type Config struct {
 
 	// Log is called with each line for the operator, from several goroutines; nil: no log.
 	Log func(line string)
+
+	// Logger gets the same lines, with levels; nil: none. Each has the attribute "agent", and where
+	// they apply "cluster", "peer", "fault" and "role".
+	Logger *slog.Logger
 }
 
 // DefaultTimer is the default of Config.Timer.
@@ -138,9 +151,11 @@ type Node struct {
 	faults  map[model.ID]*injector // by peer; only the loop uses them
 	sending sync.WaitGroup         // the goroutines of the links, and those that watch the TLS files and the roster
 	callers *callers
+	api     *clientapi.API
 	ports   []*port.Port
 
-	agent   *agent // used only by the loop
+	agent   *agent   // used only by the loop
+	waiters []waiter // the same
 	roster  *roster.Roster
 	vitals  vitals
 	reports *reports.Reports
@@ -185,15 +200,15 @@ func open(c Config) (*Node, error) {
 
 // openWith is open for a valid config, with the machine of its system.
 func openWith(c Config, m *machine.Machine) (n *Node, err error) {
-	n = &Node{c: c, machine: m, node: c.System.Node(c.Self), log: nodelog.New(c.Log), ended: make(chan struct{})}
+	n = &Node{c: c, machine: m, node: c.System.Node(c.Self), log: c.newLog(), ended: make(chan struct{})}
 	n.credentials, err = c.TLS.load(c.Self)
 	if err != nil {
 		return nil, err
 	}
-	n.roster = roster.New(&n.c.System, n.c.Self)
+	n.roster = roster.New(&n.c.System, c.members(), c.Self)
 	n.reports = &reports.Reports{System: &n.c.System, Self: c.Self, Explore: c.Explore, Count: n.roster.Count, Log: n.log}
 	n.tick = c.durations().TickOf(n.node)
-	n.callers = newCallers(n)
+	n.callers, n.api = newCallers(n), newClientAPI(n)
 	n.killed, n.kill = context.WithCancel(context.Background())
 	n.stopping, n.stop = context.WithCancel(n.killed)
 	n.openLinks()
@@ -208,6 +223,7 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 		n.logIncarnation()
 		n.logName()
 		n.logAssumptions()
+		n.logConfig()
 		start := continuity.Start{HasRecord: found, Incarnation: stored.Incarnation, Durable: positionOf(stored.Durable), Override: c.Incarnation}
 		err = n.agent.begin(stored, found, start, n.links.Restore(stored.Incarnation, c.Incarnation))
 	}
@@ -222,12 +238,13 @@ func (n *Node) openLinks() {
 	c := &n.c
 	n.links = link.New(link.Config{
 		System: &c.System, Self: c.Self, Cluster: c.Cluster, Transport: c.Transport, Peers: c.Peers,
+		Members: c.members(), Players: c.players(),
 		HasStorage: c.Storage != nil || c.Data != "", HasTrace: c.Trace != "", Tick: n.tick, Credentials: n.credentials,
 		Machine: n.machine, Roster: n.roster, Reports: n.reports, Log: n.log,
 		Stopping: n.stopping, Killed: n.killed, ErrStopped: ErrStopped, PassAnswer: n.passAnswer,
 	})
 	n.inbox, n.faults = n.links.Inbox, map[model.ID]*injector{}
-	for _, id := range c.System.Population() {
+	for _, id := range model.IDs(c.members()) {
 		if id != c.Self {
 			n.peers = append(n.peers, id)
 			n.faults[id] = new(newInjector(c, id))
@@ -251,7 +268,7 @@ func (c *Config) Check() error {
 	if c.Incarnation < 0 {
 		return fmt.Errorf("the incarnation must be at least 0, not %d", c.Incarnation)
 	}
-	return cmp.Or(checkAccess(c), c.durations().Check(&c.System), c.Faults.check(&c.System))
+	return cmp.Or(checkAccess(c), checkOutside(c), c.durations().Check(&c.System), c.Faults.check(&c.System))
 }
 
 func (c *Config) durations() timers.Durations {

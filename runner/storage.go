@@ -31,7 +31,7 @@ const DiskName = "node.db"
 func (n *Node) openStorage() (r store.Record, found bool, err error) {
 	c := &n.c
 	n.store = &store.Store{
-		Machine: n.machine, Self: c.Self, Cluster: c.Cluster, FormerCluster: c.FormerCluster, Incarnation: c.Incarnation,
+		Machine: n.machine, Members: c.members(), Self: c.Self, Cluster: c.Cluster, FormerCluster: c.FormerCluster, Incarnation: c.Incarnation,
 		Storage: c.Storage, EncodeRoster: n.links.Encode, LoadRoster: n.links.Load, Log: n.log,
 	}
 	return n.store.Open(c.Data, DiskName)

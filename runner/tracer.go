@@ -2,6 +2,7 @@ package runner
 
 import (
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 
@@ -31,7 +32,7 @@ func (t *tracer) do(f func(w *tracelog.Writer) error) {
 		return
 	}
 	if err := f(t.writer); err != nil {
-		t.log.Printf("the trace in %s is incomplete: %v", t.dir, wholefile.Bare(err))
+		t.log.Logf(slog.LevelError, "the trace in %s is incomplete: %v", t.dir, wholefile.Bare(err))
 		t.writer = nil
 	}
 }

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"fmt"
+	"log/slog"
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
@@ -51,10 +52,10 @@ func (n *Node) logAssumptions() {
 	}
 	needsProgress := func(p model.Property) bool { return p.Kind.Liveness() || p.Kind == model.KindAtEnd }
 	if sys.Network == model.Set && !sys.Lossy && slices.ContainsFunc(sys.Properties, needsProgress) {
-		n.log.Printf("a set repeats every message for ever, but a node sends it once: check liveness and AtEnd properties with --lossy, or on a bag")
+		n.log.Logf(slog.LevelWarn, "a set repeats every message for ever, but a node sends it once: check liveness and AtEnd properties with --lossy, or on a bag")
 	}
 	if sys.TimersLast {
-		n.log.Printf("the system has TimersLast, but real timers do not wait for messages: also check its safety without that")
+		n.log.Logf(slog.LevelWarn, "the system has TimersLast, but real timers do not wait for messages: also check its safety without that")
 	}
 }
 
@@ -65,5 +66,8 @@ func (n *Node) acceptLoss(kept link.Restored) {
 	}
 	if !kept.HasQueues && n.c.System.Network != model.TCP && len(n.peers) > 0 { // on tcp, the model loses them too
 		n.reports.CheckLoss(fmt.Sprintf("agent %d has started without the queues of its last run, so messages can have been lost", n.c.Self))
+	}
+	if !kept.HasEndedCalls && n.links.HasPlayers() {
+		n.reports.CheckLoss(fmt.Sprintf("the last run of agent %d can have ended during a call of a player, which is then lost", n.c.Self))
 	}
 }

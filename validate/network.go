@@ -14,6 +14,7 @@ import (
 type network struct {
 	sys        *model.System
 	cursors    map[model.ID]*cursor
+	outside    model.IDSet // the stand-ins, whose messages count as those of clients
 	messages   map[tracelog.Ref]*message
 	queues     map[[2]model.ID][]*message // if ordered: by sender and receiver, those that can still be delivered
 	latest     map[[2]model.ID]*message   // by sender and receiver: the delivered message that was sent last
@@ -30,6 +31,8 @@ type message struct {
 
 	sentAt, removedAt int // by the network's clock; removedAt is 0 while it can be delivered
 
+	time int64 // of its sending: see timeline
+
 	receipt   *record // its last delivery
 	isSkipped bool    // on tcp: it is missing between two messages of one connection
 }
@@ -42,13 +45,15 @@ func (m *message) connection() (incarnations [2]int) {
 	return [2]int{m.ref.Incarnation, m.receipt.Incarnation}
 }
 
-// send adds the messages of a durable step, except answers to clients.
-func (n *network) send(r *record) {
+func (n *network) isClient(id model.ID) bool { return n.sys.Has(id) != nil || n.outside[id] }
+
+// send adds the messages of a durable step, except those to clients.
+func (n *network) send(r *record, time int64) {
 	for i, s := range r.Sent {
-		if n.sys.Has(s.To) != nil {
+		if n.isClient(s.To) {
 			continue
 		}
-		m := &message{ref: tracelog.Ref{Point: r.Point, Index: i}, from: r.Agent, to: s.To, body: s.Body, sentAt: n.clock}
+		m := &message{ref: tracelog.Ref{Point: r.Point, Index: i}, from: r.Agent, to: s.To, body: s.Body, sentAt: n.clock, time: time}
 		n.messages[m.ref] = m
 		if n.sys.Network.Ordered() {
 			ends := [2]model.ID{m.from, m.to}
@@ -81,7 +86,7 @@ func (n *network) sent(r *record) bool {
 // message cannot be delivered.
 func (n *network) receive(r *record, durable bool) (assumed bool, err error) {
 	m := r.Message
-	client := n.sys.Has(m.From) != nil
+	client := n.isClient(m.From)
 	switch {
 	case client && m.Ref == nil:
 		return false, nil

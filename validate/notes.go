@@ -22,6 +22,7 @@ const (
 	connectionNote
 	proposalNote
 	driftNote
+	clockNote
 )
 
 // note records the first sentence of a kind, unless it is empty.
@@ -79,6 +80,7 @@ func (c *checker) allNotes() (sentences []string) {
 		c.noteLosses(messages)
 	}
 	c.noteDrift()
+	c.noteClocks()
 	for _, kind := range slices.Sorted(maps.Keys(c.notes)) {
 		sentences = append(sentences, c.notes[kind])
 	}

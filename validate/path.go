@@ -44,6 +44,8 @@ func (c *propertyChecker) record(r *record, m model.Move) {
 	case r.Move == tracelog.Start:
 		step.Label = fmt.Sprintf("Start %d %s", r.Agent, *r.Value)
 		c.noPath = cmp.Or(c.noPath, fmt.Sprintf("agent %d received a value while it ran, but in the model agents receive values only when they begin", r.Agent))
+	case m.Kind == model.Deliver && c.network.outside[step.From]:
+		c.noPath = cmp.Or(c.noPath, fmt.Sprintf("agent %d received a message from a stand-in, which has no trace", r.Agent))
 	case m.Kind == model.Deliver && c.Sys.Has(step.From) != nil:
 		c.noPath = cmp.Or(c.noPath, fmt.Sprintf("agent %d received a message from a client, and the model has no clients", r.Agent))
 	case m.Kind == model.Act && slices.ContainsFunc(model.Countdowns(c.Sys.Node(r.Agent)), func(a model.NodeAction) bool { return a.Name == r.Action }):

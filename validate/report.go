@@ -22,19 +22,20 @@ const (
 )
 
 // Report is the result of a check. Its JSON names are a contract: fields are added,
-// never renamed. No list is nil.
+// never renamed. No list is nil, unless JSON omits it when it is empty.
 type Report struct {
 	Schema string `json:"schema"`
 	trace.Setting
 	Verdict Verdict `json:"verdict"`
 
-	Traces   []Trace    `json:"traces"`   // by agent
-	Missing  []model.ID `json:"missing"`  // agents without a trace
-	Steps    int        `json:"steps"`    // executed again
-	Done     int        `json:"done"`     // of these, durable
-	Undone   int        `json:"undone"`   // of these, rolled back, or not yet durable at the end of the trace
-	Received int        `json:"received"` // messages that durable steps received, from clients too
-	Assumed  int        `json:"assumed"`  // of these, sent in a missing part of the traces
+	Traces   []Trace    `json:"traces"`            // by agent
+	Missing  []model.ID `json:"missing"`           // agents without a trace
+	Outside  []model.ID `json:"outside,omitempty"` // stand-ins, which need none
+	Steps    int        `json:"steps"`             // executed again
+	Done     int        `json:"done"`              // of these, durable
+	Undone   int        `json:"undone"`            // of these, rolled back, or not yet durable at the end of the trace
+	Received int        `json:"received"`          // messages that durable steps received, from clients too
+	Assumed  int        `json:"assumed"`           // of these, sent in a missing part of the traces
 
 	FirstInvalid *Problem `json:"first_invalid"` // nil if there is none
 
@@ -90,8 +91,9 @@ type Property struct {
 	Tested int    `json:"tested"` // number of steps after which it applied
 
 	// Verdict is "holds", "violated", "reached" or "not reached"; it is "not judged"
-	// for properties of ends and of whole runs, since a trace can always continue.
-	Verdict string `json:"verdict"`
+	// if the traces do not decide it, after at least one step. NotJudged then says why.
+	Verdict   string `json:"verdict"`
+	NotJudged string `json:"not_judged,omitempty"`
 }
 
 // Violation is the first violation of a property.
@@ -137,6 +139,7 @@ func (c *checker) report() *Report {
 		r.Traces = append(r.Traces, t)
 	}
 	r.Notes = c.allNotes()
+	c.properties.conclude()
 	c.properties.addPath(r)
 	switch {
 	case r.FirstInvalid != nil:

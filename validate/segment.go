@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -37,6 +38,7 @@ type record struct {
 
 	translation *machine.Translation // of its file
 	machine     *machine.Machine     // with the local parameters of its file
+	tick        time.Duration        // of its file
 }
 
 // last returns the seq of the last step.

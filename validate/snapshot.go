@@ -30,6 +30,9 @@ func Snapshot(sys *model.System, files []string, file string, seq int) (*model.S
 		return nil, err
 	}
 	name := fmt.Sprintf("%s@%d", file, seq)
+	if len(c.result.Outside) > 0 {
+		return nil, fmt.Errorf("%s: the traces do not contain the whole state: the agents %v are stand-ins, which have none", name, c.result.Outside)
+	}
 	for _, id := range c.ids {
 		for _, s := range c.cursors[id].segments {
 			if r := s.step(seq); r != nil && r.defect == "" && r.place.File == file {
@@ -58,9 +61,9 @@ func Snapshot(sys *model.System, files []string, file string, seq int) (*model.S
 		return nil, fmt.Errorf("%s: the traces do not contain the whole state: %s", name, p.result.NotJudged)
 	}
 	sender := func(m model.Message[any]) model.ID { return m.From }
-	snapshot := &model.Snapshot{From: name, Memory: p.memory, InFlight: p.inFlight(c.network.clock, sender)}
+	snapshot := &model.Snapshot{From: name, Memory: p.traced.memory, InFlight: p.inFlight(c.network.clock, sender)}
 	for _, id := range c.ids {
-		l := model.Local{State: p.states[id-1]}
+		l := model.Local{State: p.traced.states[id-1]}
 		if cur := c.cursors[id]; sys.Node(id).Incarnated() {
 			l.Incarnation = cur.segments[cur.index].head.Incarnation
 		}

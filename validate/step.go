@@ -88,7 +88,8 @@ func (c *checker) makeDurable(r *record, o machine.Outcome) {
 		}
 	}
 	c.noteProposal(r, s.step(r.Seq-1))
-	c.network.send(r)
+	c.passTime(r, o)
+	c.network.send(r, cur.now)
 	c.properties.step(r, o.After, o.Chosen.Text)
 }
 
@@ -96,7 +97,7 @@ func (c *checker) makeDurable(r *record, o machine.Outcome) {
 func (c *checker) spend(b model.Budget) error {
 	c.spent[b]++
 	if limit, limited := c.Sys.Budgets[b]; limited && c.spent[b] > limit {
-		return fmt.Errorf("it exceeds the setting's budget of %d %s", limit, b)
+		return fmt.Errorf("it exceeds the setting's budget of %d %s: raise it in System.Budgets (--max-%[2]s)", limit, b)
 	}
 	return nil
 }
@@ -141,12 +142,12 @@ func (c *checker) firstState(cur *cursor, s *segment, r *record) ([]byte, error)
 	case cur.index == 0 && cur.durable == nil && s.head.Incarnation == 0:
 		return nil, fmt.Errorf("an agent must begin before a %s", r.Move)
 	}
-	allowed, budget := c.Sys.Wipe, model.Wipes
+	allowed, budget, field := c.Sys.Wipe, model.Wipes, "System.Wipe"
 	if r.Move == tracelog.Restart {
-		allowed, budget = c.Sys.Restart, model.Restarts
+		allowed, budget, field = c.Sys.Restart, model.Restarts, "System.Restart"
 	}
 	if !slices.Contains(allowed, r.Agent) {
-		return nil, fmt.Errorf("the setting does not allow a %s of agent %d", r.Move, r.Agent)
+		return nil, fmt.Errorf("the setting does not allow a %s of agent %d: add it to %s (--%[1]s) in the system of the nodes, and check that system", r.Move, r.Agent, field)
 	}
 	if err := c.spend(budget); err != nil || r.Move == tracelog.Wipe {
 		return nil, err

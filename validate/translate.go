@@ -29,7 +29,7 @@ func (s *segment) translate(m *machine.Machine) error {
 	for i := range s.steps {
 		r := &s.steps[i]
 		r.translation = t
-		r.machine = local
+		r.machine, r.tick = local, s.head.Tick
 		if r.Message != nil {
 			r.Message.Body = r.presentBody(r.Message.Body)
 		}

@@ -22,6 +22,9 @@
 // Properties are evaluated after every durable step, in one order of all steps:
 // each agent's steps in their order, a delivery after its sending, and otherwise
 // by the nodes' clocks. A property of several agents might fail in another order.
+//
+// A countdown counts until it is due, also if its node is paused or its trace ends before that.
+// A property is not judged where its result depends on whether such a node was still alive.
 package validate
 
 import (
@@ -77,6 +80,7 @@ type cursor struct {
 	machine   *machine.Machine // that has made this step
 	gap       bool             // an earlier part of the trace is missing
 	emptiedAt int              // by the network's clock: its last start that has lost its queues
+	timeline
 }
 
 func newChecker(sys *model.System, files []string) (*checker, error) {
@@ -105,8 +109,23 @@ func newChecker(sys *model.System, files []string) (*checker, error) {
 		}
 		agents[s.head.Agent] = append(agents[s.head.Agent], s)
 		c.total += len(s.steps)
+		for _, id := range s.head.Outside {
+			c.network.outside = c.network.outside.With(id)
+		}
 	}
-	for _, id := range sys.Population() {
+	return c, c.addCursors(agents)
+}
+
+// addCursors takes the files of each agent.
+func (c *checker) addCursors(agents map[model.ID][]*segment) error {
+	for _, id := range c.Sys.Population() {
+		if c.network.outside[id] {
+			if agents[id] != nil {
+				return fmt.Errorf("agent %d has a trace, but another one says that no node has run it: give the traces of one run", id)
+			}
+			c.result.Outside = append(c.result.Outside, id)
+			continue
+		}
 		if agents[id] == nil {
 			c.result.Missing = append(c.result.Missing, id)
 			c.properties.stop(fmt.Sprintf("there is no trace of agent %d", id))
@@ -118,7 +137,7 @@ func newChecker(sys *model.System, files []string) (*checker, error) {
 			c.properties.stop(fmt.Sprintf("the beginning of the trace of agent %d is missing", id))
 		}
 	}
-	return c, nil
+	return nil
 }
 
 // run executes steps until none is left or one is invalid.
@@ -164,7 +183,7 @@ func (c *checker) next() (first *record, ready bool) {
 		sent := c.network.sent(r)
 		isBetter := first == nil || sent // a step whose message has been sent comes first
 		if first != nil && sent == ready {
-			isBetter = earlier(r, first)
+			isBetter = c.earlier(r, first)
 		}
 		if isBetter {
 			first, ready = r, sent
@@ -174,11 +193,11 @@ func (c *checker) next() (first *record, ready bool) {
 }
 
 // earlier orders independent steps: all agents begin before anything else happens.
-func earlier(a, b *record) bool {
+func (c *checker) earlier(a, b *record) bool {
 	if begins := a.Move == tracelog.Begin; begins != (b.Move == tracelog.Begin) {
 		return begins
 	}
-	return a.At < b.At
+	return c.timeOf(a) < c.timeOf(b)
 }
 
 // next returns the agent's next step; nil at the end. It enters the next segment

@@ -149,7 +149,8 @@ func (r sender) send(n int) (Sender, []Message) {
 
 // Actions retransmits the current datum after a timeout.
 func (r sender) Actions() []model.Action[Sender, Body] {
-	return []model.Action[Sender, Body]{{Name: "resend", Kind: model.Timer, Fair: true, Do: func(s Sender) (Sender, []Message, bool) {
+	awaits := func(s Sender) string { return fmt.Sprint("an acknowledgement of datum ", s.Sending) }
+	return []model.Action[Sender, Body]{{Name: "resend", Kind: model.Timer, Fair: true, Awaits: awaits, Do: func(s Sender) (Sender, []Message, bool) {
 		again, sent := r.send(s.Sending)
 		again.Resends = max(0, s.Resends-1)
 		return again, sent, s.Sending <= r.data && (s.Resends > 0 || r.resends == 0)

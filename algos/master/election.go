@@ -55,7 +55,7 @@ func (c voter) Fresh(self model.ID, _ []model.ID, _ int) (Voter, []Message) {
 
 // Actions makes the node a candidate when its timer expires.
 func (c voter) Actions() []model.Action[Voter, Body] {
-	return []model.Action[Voter, Body]{{Name: "campaign", Kind: model.Timer, Fair: true, Do: func(v Voter) (Voter, []Message, bool) {
+	return []model.Action[Voter, Body]{{Name: "campaign", Kind: model.Timer, Fair: true, AwaitsSilence: true, Do: func(v Voter) (Voter, []Message, bool) {
 		if v.Voted || v.Master || c.oracle && v.Leader.Leader != v.Self {
 			return v, nil, false
 		}

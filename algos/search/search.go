@@ -154,6 +154,7 @@ func (f frontEnd) Actions() []model.Action[Pages, Body] {
 	for _, id := range f.servers {
 		actions = append(actions, model.Action[Pages, Body]{
 			Name: fmt.Sprintf("give up on %d by", id), Kind: model.Timer, Fair: true,
+			Awaits: func(Pages) string { return "its answer" },
 			Do: func(p Pages) (Pages, []Message, bool) {
 				if _, open := p.Open[id]; !open {
 					return p, nil, false

@@ -50,7 +50,7 @@ func (replica) Actions() []model.Action[role, struct{}] {
 
 func suspect() model.Action[role, struct{}] {
 	return model.Action[role, struct{}]{
-		Name: "suspect", Kind: model.Timer, Fair: true,
+		Name: "suspect", Kind: model.Timer, Fair: true, AwaitsSilence: true,
 		Do: func(r role) (role, []model.Message[struct{}], bool) { return primary, nil, r == standby },
 	}
 }

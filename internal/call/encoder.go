@@ -47,7 +47,7 @@ func (e *encoder) encode(o *Outcome, site *Site, v *model.Outcome) error {
 	}
 	for _, m := range v.Sent {
 		if m.To < 1 {
-			return &ValueError{*site, fmt.Errorf("it sends %s to %d: set To to the receiver's ID", canonical.Format(m.Body), m.To)}
+			return &ValueError{*site, NoReceiver(m)}
 		}
 		if err := e.sys.Has(m.To); err != nil {
 			return &ValueError{*site, fmt.Errorf("it sends %s to %d: %w", canonical.Format(m.Body), m.To, err)}

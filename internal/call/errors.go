@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/internal/values/diff"
 	"github.com/caulk-go/caulk/model"
 )
@@ -42,6 +43,29 @@ func (s Site) String() string {
 		text += " given " + s.Message
 	}
 	return text
+}
+
+// says returns the site with the rest of its sentence.
+func (s Site) says(rest string) string {
+	brief := s
+	brief.State, brief.Message = "", ""
+	return CauseFirst(brief.String()+rest, s.String()+rest, s.State)
+}
+
+// longState is the length from which the text of a state hides what follows it.
+const longState = 120
+
+const inFull = "; in full: "
+
+// CauseFirst returns the full text of an error. If the state in it is long, the first line of a brief
+// form comes first. The full text stays whole, because tests match its phrases.
+func CauseFirst(brief, full, state string) string {
+	if len(state) < longState {
+		return full
+	}
+	cause, _, _ := strings.Cut(brief, "\n")
+	cause, _, _ = strings.Cut(cause, inFull) // the cause can have a brief form of its own
+	return cause + inFull + full
 }
 
 // itself returns the site, for functions that expect a func() Site.
@@ -80,7 +104,7 @@ type PanicError struct {
 }
 
 func (e *PanicError) Error() string {
-	return fmt.Sprintf("%s panics: %s\n%s", e.Site, e.Value, e.Stack)
+	return e.says(fmt.Sprintf(" panics: %s\n%s", e.Value, e.Stack))
 }
 
 // err returns the error that a package of caulk panicked with, or e.
@@ -97,7 +121,7 @@ func (e *PanicError) Misuse() error {
 // Line returns the error in one line, with the position in the user's code.
 func (e *PanicError) Line() string {
 	value, _, _ := strings.Cut(e.Value, "\n")
-	line := fmt.Sprintf("%s panics: %s", e.Site, value)
+	line := e.says(" panics: " + value)
 	innermost, _, _ := strings.Cut(e.Stack, "\n")
 	if at := strings.LastIndex(innermost, " ("); at >= 0 {
 		line += innermost[at:]
@@ -131,7 +155,7 @@ type ImpureError struct {
 
 func (e *ImpureError) Error() string {
 	advice := cmp.Or(e.Advice, "Work on copies (slices.Clone, maps.Clone), and keep clocks, random numbers and package variables out of handlers.")
-	return fmt.Sprintf("%s is not pure: %s\n%s%s", e.Site, e.Why, diff.Lines(e.Changes, "    "), advice)
+	return e.says(fmt.Sprintf(" is not pure: %s\n%s%s", e.Why, diff.Lines(e.Changes, "    "), advice))
 }
 
 // MisuseError means that user code breaks a rule of package model, so that there can be no verdict.
@@ -140,7 +164,7 @@ type MisuseError struct {
 	Why string // with the cure
 }
 
-func (e *MisuseError) Error() string { return fmt.Sprintf("%s: %s", e.Site, e.Why) }
+func (e *MisuseError) Error() string { return e.says(": " + e.Why) }
 
 // misuse is the value of a panic that becomes a MisuseError. Package model cannot import this one.
 type misuse interface{ Misuse() string }
@@ -152,7 +176,7 @@ type TimeoutError struct {
 }
 
 func (e *TimeoutError) Error() string {
-	return fmt.Sprintf("%s did not return within %s", e.Site, e.Limit)
+	return e.says(fmt.Sprintf(" did not return within %s", e.Limit))
 }
 
 // ValueError means that the result of a handler is invalid.
@@ -162,6 +186,14 @@ type ValueError struct {
 }
 
 func (e *ValueError) Error() string {
-	return fmt.Sprintf("%s returns an invalid value: %s", e.Site, e.Err)
+	return e.says(fmt.Sprintf(" returns an invalid value: %s", e.Err))
 }
 func (e *ValueError) Unwrap() error { return e.Err }
+
+// NoReceiver returns the error for a message to an ID below 1.
+func NoReceiver(m model.Message[any]) error {
+	body := canonical.Format(m.Body)
+	const advice = "set To to the receiver's ID"
+	brief := fmt.Sprintf("it sends a message to %d: %s; to reach your program, add a stand-in agent (runner.Config.Outside)", m.To, advice)
+	return errors.New(CauseFirst(brief, fmt.Sprintf("it sends %s to %d: %s", body, m.To, advice), body))
+}

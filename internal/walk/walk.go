@@ -3,6 +3,7 @@ package walk
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/audit"
@@ -59,18 +60,42 @@ func OfReplay(sys *model.System, o trace.Outcome, loopFrom *int) *story.Story {
 // stands for one that is unknown.
 func Unrepeated(sys *model.System, path []trace.Step) *story.Story {
 	s := &story.Story{Agents: agentsOf(sys), Steps: []story.Step{}}
+	lanes := addLanes(s, sys, path)
 	for i, from := range path {
-		for len(s.Agents) < int(max(from.From, from.To, 1)) {
-			s.Agents = append(s.Agents, story.Agent{Name: nameOf(sys, model.ID(len(s.Agents)+1))})
-		}
 		step := unrepeated(sys, from)
-		step.Agent = max(step.Agent, 1)                                         // a path that was written by hand can lack it
+		step.Agent = max(lanes[step.Agent], 1)                                  // a path that was written by hand can lack it
 		if step.Kind == model.Deliver.String() && min(from.From, from.To) > 0 { // it is unknown when the message was sent
-			s.Messages = append(s.Messages, story.Message{From: from.From, To: from.To, Text: step.What, Sent: i + 1, Arrives: i + 1})
+			s.Messages = append(s.Messages, story.Message{From: lanes[from.From], To: lanes[from.To], Text: step.What, Sent: i + 1, Arrives: i + 1})
 		}
 		s.Steps = append(s.Steps, step)
 	}
 	return s.Clean()
+}
+
+// MostAgents is the highest ID that a path without a system can give to an agent.
+const MostAgents = 10_000
+
+// addLanes adds the agents and clients of a path that its system lacks, and returns the number that
+// each ID has in the story. That of a real client has 62 bits, so it is no index.
+func addLanes(s *story.Story, sys *model.System, path []trace.Step) map[model.ID]model.ID {
+	lanes := map[model.ID]model.ID{}
+	for _, step := range path {
+		for _, id := range []model.ID{step.From, step.To, 1} {
+			lanes[id] = id
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(lanes)) {
+		isClient := id > MostAgents && sys.Has(id) != nil
+		if isClient {
+			s.Agents = append(s.Agents, story.Agent{Name: nameOf(sys, id)})
+			lanes[id] = model.ID(len(s.Agents))
+			continue
+		}
+		for len(s.Agents) < int(id) {
+			s.Agents = append(s.Agents, story.Agent{Name: nameOf(sys, model.ID(len(s.Agents)+1))})
+		}
+	}
+	return lanes
 }
 
 // SettingOf returns story.Story.Setting.

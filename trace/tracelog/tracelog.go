@@ -82,6 +82,10 @@ type Head struct {
 	// Local names the parameters in which the traces of one run can differ: see model.Param.
 	Local []string `json:"local,omitempty"`
 
+	// Outside lists the agents that only stand in for the world: see runner.Config.Outside. They have
+	// no traces, and their messages no references.
+	Outside []model.ID `json:"outside,omitempty"`
+
 	// File is the number of this file among the agent's, and Before is the size of the
 	// previous one in bytes. They show whether a file is missing or was truncated later.
 	// The Writer sets them.
@@ -137,7 +141,7 @@ type Step struct {
 	After  string `json:"after"`            // digest of the state after
 	Sent   []Sent `json:"sent,omitempty"`   // in the order of sending
 
-	At int64 `json:"at"` // as in Head
+	At int64 `json:"at"` // as in Head; the countdowns that the step starts are measured from it, unless it is a late expiry
 }
 
 // Received is a delivered message.

@@ -147,7 +147,7 @@ func config(c *command.Call, base trace.Setting, algorithm *model.Algorithm, ove
 	for _, flag := range append([]string{"param"}, overriding...) {
 		given := map[string]bool{}
 		eachPair(c, flag, "KEY=VALUE", nil, func(key, value string) error {
-			n, err := wholeNumber(value, math.MinInt32, math.MaxInt32)
+			n, err := wholeNumber(value, math.MinInt, math.MaxInt)
 			if err == nil && given[key] {
 				return fmt.Errorf("%s is given twice", key)
 			}

@@ -132,12 +132,36 @@ func (r *Recorded) describeOther(text []byte, file *recordedFile, violation *rec
 	default:
 		outcome = cmp.Or(file.Verdict, r.Verdict)
 		r.Fails = !slices.Contains([]string{string(validate.Valid), cluster.Halted, cluster.Unknown}, outcome)
+		var err error
+		r.Grounds, err = groundsOfValidation(text)
+		if err != nil {
+			return err
+		}
 	}
 	r.Verdict = outcome
 	if violation != nil {
 		r.Verdict += "; the path violates " + violation.Property + ": " + printable.FirstLine(violation.Reason)
 	}
 	return nil
+}
+
+// groundsOfValidation returns the notes in a report of validate or run, and what it has not judged.
+func groundsOfValidation(text []byte) (lines []string, err error) {
+	var file struct {
+		validate.Report
+		Validation *validate.Report `json:"validation"`
+	}
+	if err := textfile.Unmarshal(text, &file); err != nil {
+		return nil, err
+	}
+	r := cmp.Or(file.Validation, &file.Report)
+	for _, note := range r.Notes {
+		lines = append(lines, "note: "+printable.Line(note))
+	}
+	if r.NotJudged != "" {
+		lines = append(lines, "not all properties were evaluated to the end: "+printable.Line(r.NotJudged))
+	}
+	return append(lines, unjudgedLines(r)...), nil
 }
 
 // story returns the stored story, or else one with only the moves.
@@ -149,8 +173,7 @@ func (p *recordedPath) story() (*story.Story, error) {
 		}
 		return s, nil
 	}
-	const mostAgents = 10_000
-	hasNoAgent := func(s trace.Step) bool { return min(s.From, s.To) < 0 || max(s.From, s.To) > mostAgents }
+	hasNoAgent := func(s trace.Step) bool { return min(s.From, s.To) < 0 || max(s.From, s.To) > walk.MostAgents }
 	hasNoLoop := p.LoopFrom != nil && (*p.LoopFrom < 0 || *p.LoopFrom >= len(p.Path))
 	if hasNoLoop || slices.ContainsFunc(p.Path, hasNoAgent) {
 		return nil, errors.New("its path is damaged: it names an agent or a move that cannot exist")

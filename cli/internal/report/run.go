@@ -125,6 +125,9 @@ func writeTraces(p *terminal.Page, r *validate.Report, sys *model.System) {
 	for _, t := range r.Traces {
 		p.Line("  %-*s  %8s  %s", width, nameOf(sys, t.Agent), grouped(t.Steps), p.Paint(terminal.Faint, traceText(t)))
 	}
+	for _, id := range r.Outside {
+		p.Line("  %-*s  %8s  %s", width, nameOf(sys, id), "", p.Paint(terminal.Faint, "a stand-in, which has no trace"))
+	}
 	for _, id := range r.Missing {
 		p.Line("  %-*s  %8s  %s", width, nameOf(sys, id), "0", p.Paint(terminal.Faint, "steps: the trace is missing"))
 	}
@@ -138,6 +141,9 @@ func writeTraces(p *terminal.Page, r *validate.Report, sys *model.System) {
 		rows = append(rows, []string{printable.Line(q.Name), q.Kind, q.Verdict, p.Paint(terminal.Faint, "tested after "+plural(q.Tested, "step"))})
 	}
 	p.Table("llll", rows)
+	for _, line := range unjudgedLines(r) {
+		p.Wrap(line, 2)
+	}
 	if r.NotJudged != "" {
 		p.Line("")
 		p.Wrap("The properties were evaluated after "+plural(r.Judged, "step")+" only: "+printable.Line(r.NotJudged)+".", 0)
@@ -231,7 +237,7 @@ func writeValidity(p *terminal.Page, r *validate.Report, sys *model.System) {
 		writeDetails(p, v.Reason)
 		p.Line("%s: %s: %s", p.Paint(terminal.Red, string(r.Verdict)), printable.Line(v.Property), printable.Line(printable.FirstLine(v.Reason)))
 		p.Wrap(fmt.Sprintf("after step %d of %s, incarnation %d: %s", v.Seq, nameOf(sys, v.Agent), v.Incarnation, v.Place), 2)
-	case r.NotJudged != "" || len(r.Missing) > 0 || len(r.Notes) > 0:
+	case uncheckedText(r, sys) != "":
 		p.Line("%s: a behaviour of the model, in all %s%s", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"), uncheckedText(r, sys))
 	default:
 		p.Line("%s: a behaviour of the model, in all %s", p.Paint(terminal.Green, string(r.Verdict)), plural(r.Steps, "step"))
@@ -251,7 +257,28 @@ func uncheckedText(r *validate.Report, sys *model.System) (text string) {
 		text += "; but no search has tried what the notes name"
 	}
 	if r.NotJudged != "" {
-		text += "; not all properties were evaluated to the end"
+		return text + "; not all properties were evaluated to the end"
+	}
+	var names []string
+	for i, q := range r.Properties {
+		kind := sys.Properties[i].Kind
+		isOfWholeRuns := kind == model.KindAtEnd || kind.Liveness() // no trace decides these
+		if q.NotJudged != "" && !isOfWholeRuns {
+			names = append(names, strconv.Quote(printable.Line(q.Name)))
+		}
+	}
+	if len(names) > 0 {
+		text += "; not judged: " + printable.Enumerate(names, "and")
 	}
 	return text
+}
+
+// unjudgedLines says of each property why it is not judged, unless the reason holds for all.
+func unjudgedLines(r *validate.Report) (lines []string) {
+	for _, q := range r.Properties {
+		if q.NotJudged != "" && q.NotJudged != r.NotJudged {
+			lines = append(lines, printable.Line(fmt.Sprintf(`"%s" is not judged: %s`, q.Name, q.NotJudged)))
+		}
+	}
+	return lines
 }

@@ -79,6 +79,9 @@ func Warnings(s *search.Search, isLong bool) []string {
 	if !isLong && s.Deepest < deepSearch {
 		return nil
 	}
+	if note := longCountdown(s.Sys.Model); note != "" {
+		return []string{note}
+	}
 	growing := growingQuantities(s, false)
 	if isLong && len(growing) == 0 { // a wide search has few levels, and a counter can need several for each step
 		growing = growingInSteps(s, (s.Deepest-1)/steady, false)

@@ -258,7 +258,7 @@ func (m *Machine) encode(id model.ID, r model.Result) (o Outcome, err error) {
 func (m *Machine) encodeSent(messages []model.Message[any]) (sent []tracelog.Sent, err error) {
 	for _, message := range messages {
 		if message.To < 1 {
-			return nil, fmt.Errorf("it sends %s to %d: set To to the receiver's ID", canonical.Format(message.Body), message.To)
+			return nil, call.NoReceiver(message)
 		}
 		body, err := m.Codecs.Body.Append(nil, message.Body)
 		if err != nil {

@@ -65,21 +65,32 @@ type API struct {
 	admission *admission
 	statuses  port.Slots
 	stats     *requestStats
+	ready     *readiness
 }
 
 // New returns the API of a node.
 func New(n Backend) *API {
-	return &API{n, newAdmission(n.MaxState, n.StateBytes), make(port.Slots, maxStatuses), newRequestStats()}
+	ready := &readiness{probe: n.Probe, waiting: make(port.Slots, maxProbes)}
+	return &API{n, newAdmission(n.MaxState, n.StateBytes), make(port.Slots, maxStatuses), newRequestStats(), ready}
+}
+
+// MonitorRoutes returns the handler of the health checks and the metrics.
+func (c *API) MonitorRoutes() *http.ServeMux {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET "+port.HealthPath, serveCheck(c.n.Health))
+	mux.HandleFunc("GET "+port.ReadyPath, serveCheck(c.ready.check))
+	mux.HandleFunc("GET /metrics", c.serveMetrics)
+	return mux
+}
+
+// Count adds a request that has ended to the metrics. Its path can also be CallPath or SendPath.
+func (c *API) Count(path string, began time.Time, err error) {
+	c.stats.record(path, c.statusOf(err), time.Since(began))
 }
 
 // Routes returns the handler of all paths.
 func (c *API) Routes() http.Handler {
-	n := c.n
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+port.HealthPath, serveCheck(n.Health))
-	ready := &readiness{probe: n.Probe, waiting: make(port.Slots, maxProbes)}
-	mux.HandleFunc("GET "+port.ReadyPath, serveCheck(ready.check))
-	mux.HandleFunc("GET /metrics", c.serveMetrics)
+	n, mux := c.n, c.MonitorRoutes()
 	mux.HandleFunc("GET /status", c.serveStatus)
 	mux.HandleFunc("GET /get", c.serve(c.get))
 	mux.HandleFunc("POST /propose", c.servePost(func(ctx context.Context, in requestBody) error {
@@ -151,7 +162,7 @@ func (c *API) serve(answer func(r *http.Request) (any, error)) http.HandlerFunc 
 	return func(w http.ResponseWriter, r *http.Request) {
 		began := time.Now()
 		v, err := c.await(r, answer)
-		c.stats.record(r.URL.Path, c.statusOf(err), time.Since(began))
+		c.Count(r.URL.Path, began, err)
 		if err != nil {
 			port.Fail(w, c.statusOf(err), err)
 			return

@@ -80,10 +80,16 @@ type routeStats struct {
 	seconds  float64
 }
 
+// The metrics have these in place of a path for the requests of a Go program.
+const (
+	CallPath = "Call"
+	SendPath = "Send"
+)
+
 // newRequestStats begins with zeros, so that the first success or timeout is an increase.
 func newRequestStats() *requestStats {
 	s := &requestStats{routes: map[string]*routeStats{}}
-	for _, path := range []string{"/get", "/input", "/propose", "/put", "/status"} {
+	for _, path := range []string{"/get", "/input", "/propose", "/put", "/status", CallPath, SendPath} {
 		s.routes[path] = &routeStats{statuses: map[int]int{http.StatusOK: 0, http.StatusGatewayTimeout: 0}}
 	}
 	return s

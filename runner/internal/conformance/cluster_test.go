@@ -60,6 +60,9 @@ const traceFolder = "trace"
 func (c *cluster) start(n *sim.Node) (*runner.Node, error) {
 	if c.sys.Agents == nil {
 		c.sys, c.hasBroker = randomSystem(c.hasCountdowns), oneIn(2)
+		if c.hasBroker { // a Transport gets no greetings, so a node can miss the restarts of a peer
+			delete(c.sys.Budgets, model.Restarts)
+		}
 	}
 	id, s := model.ID(n.ID), &c.sites[n.ID]
 	c.countStart(id)

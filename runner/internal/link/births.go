@@ -56,7 +56,7 @@ func (b *births) begin(c *Config, incarnation, now int) {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	agents := len(c.System.Agents)
+	agents := c.Members
 	r := &Runs{self: c.Self, isRestart: incarnation > 0, births: make([]int, agents), peers: make([]peerRun, agents)}
 	if b.known != nil {
 		copy(r.births, b.known.births)

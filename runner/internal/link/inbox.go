@@ -17,7 +17,7 @@ type Event struct {
 	origin origin
 
 	// Done is called by the loop when the step is durable, or with ErrDisabled or ErrBusy. It is nil for
-	// messages of agents.
+	// messages of agents that nodes run, which alone reset timers.
 	Done func(err error)
 
 	// After latest, a request is refused with ErrBusy, because its answer would come too late. Zero means never.
@@ -104,8 +104,8 @@ func (s *sender) add(events ...Event) (dropped int) {
 	return dropped
 }
 
-// loopBack adds a message of the agent to itself.
-func (b *Inbox) loopBack(e Event) (dropped int) {
+// add adds a message that comes in no packet: from the agent itself, or from a stand-in.
+func (b *Inbox) add(e Event) (dropped int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	timers.Wake(b.Wake)

@@ -33,11 +33,12 @@ func idlers() *model.System {
 func newNet(t testing.TB, c Config) *Net {
 	t.Helper()
 	c.System = idlers()
+	c.Members = len(c.System.Agents)
 	m, err := machine.New(c.System)
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Machine, c.Roster, c.Log = m, roster.New(c.System, c.Self), cmp.Or(c.Log, nodelog.New(nil))
+	c.Machine, c.Roster, c.Log = m, roster.New(c.System, c.Members, c.Self), cmp.Or(c.Log, nodelog.New(nil, nil))
 	c.Roster.Propose(continuity.Stamp{}.Begin(continuity.Start{Folder: int(c.Self), Run: int(c.Self)}), continuity.Stamp{})
 	c.Roster.Saved(continuity.Position{Seq: 1})
 	c.Reports = &reports.Reports{System: c.System, Self: c.Self, Count: c.Roster.Count, Log: c.Log}

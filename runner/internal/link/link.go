@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"log/slog"
 	"net"
 	"net/url"
 	"slices"
@@ -57,7 +58,7 @@ type link struct {
 
 func newLink(n *Net, to model.ID) *link {
 	return &link{
-		n: n, to: to, codec: wire.NewCodec(wire.PacketIdentity(n.c.Machine, n.c.Cluster, to)),
+		n: n, to: to, codec: wire.NewCodec(n.identity(to)),
 		wake: make(chan struct{}, 1), greeted: make(chan struct{}),
 	}
 }
@@ -146,21 +147,23 @@ func (l *link) run(ctx context.Context) {
 // send passes a packet to the transport, and logs each outage of the peer's address that is longer than a restart.
 func (l *link) send(ctx context.Context, packet []byte) error {
 	began := time.Now()
-	l.triedAt.CompareAndSwap(nil, &began)
-	err := l.n.Transport.Send(ctx, l.to, packet)
 	address := l.n.c.Peers[l.to]
+	if address != "" || l.n.c.Transport != nil {
+		l.triedAt.CompareAndSwap(nil, &began)
+	}
+	err := l.n.Transport.Send(ctx, l.to, packet)
 	failure, isUnreached := errors.AsType[*url.Error](err)
 	switch {
 	case address == "", ctx.Err() != nil:
 	case !isUnreached:
 		if l.isReported {
-			l.n.c.Log.Printf("agent %d at %s can be reached again", l.to, address)
+			l.n.c.Log.With("peer", l.to).Printf("agent %d at %s can be reached again", l.to, address)
 		}
 		l.unreachedSince, l.isReported = time.Time{}, false
 	case l.unreachedSince.IsZero():
 		l.unreachedSince = began
 	case !l.isReported && time.Since(l.unreachedSince) > outageTime:
-		l.n.c.Log.Printf("agent %d cannot be reached at %s: %.200v; start it, or give this node its new address", l.to, address, failure.Err)
+		l.n.c.Log.With("peer", l.to).Logf(slog.LevelWarn, "agent %d cannot be reached at %s: %.200v; start it, or give this node its new address", l.to, address, failure.Err)
 		l.isReported = true
 	}
 	return err

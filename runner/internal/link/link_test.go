@@ -88,7 +88,7 @@ func TestAnUnreachablePeerIsNamed(t *testing.T) {
 	for duration, want := range map[time.Duration]string{outageTime / 2: "", 10 * outageTime: named} {
 		synctest.Test(t, func(t *testing.T) {
 			var log lines
-			n := newNet(t, Config{Self: 1, Cluster: "moved", Peers: map[model.ID]string{2: "old:7000"}, Log: nodelog.New(log.add)})
+			n := newNet(t, Config{Self: 1, Cluster: "moved", Peers: map[model.ID]string{2: "old:7000"}, Log: nodelog.New(log.add, nil)})
 			n.Transport = outage{time.Now().Add(duration)}
 			ctx, cancel := context.WithTimeout(t.Context(), 2*duration+MaxPause)
 			defer cancel()
@@ -124,8 +124,8 @@ func TestAnswersAreSentOnce(t *testing.T) {
 func TestHearsayOfARestartKeepsAMessage(t *testing.T) {
 	sys := model.System{Agents: make([]model.Node, 3), Network: model.TCP}
 	var sender, receiver births
-	receiver.begin(&Config{System: &sys, Self: 2}, 1, 100)
-	sender.begin(&Config{System: &sys, Self: 1}, 0, 200)
+	receiver.begin(&Config{Members: 3, System: &sys, Self: 2}, 1, 100)
+	sender.begin(&Config{Members: 3, System: &sys, Self: 1}, 0, 200)
 	for _, c := range []struct {
 		heard  int
 		isLost bool

@@ -34,6 +34,9 @@ type Config struct {
 	Transport Transport
 	Peers     map[model.ID]string
 
+	Members int      // the number of agents that nodes run
+	Players []Player // of the stand-ins, which follow them
+
 	HasStorage, HasTrace bool
 	Tick                 time.Duration     // 0 if the agent has no countdowns
 	Credentials          *mtls.Credentials // nil without TLS
@@ -61,6 +64,7 @@ type Net struct {
 	codec     wire.Codec // of the packets to this node
 	began     int        // the time of the start, as in the numbers of packets
 	links     []*link    // in order of ID
+	outlets   []*outlet  // to the stand-ins, in order of ID
 	births    births
 	receiving sync.RWMutex // is read-locked while a packet is received
 
@@ -73,25 +77,41 @@ type Net struct {
 // New returns links that send nothing before Run.
 func New(c Config) *Net {
 	n := &Net{c: c, Inbox: newInbox(c.System), began: int(time.Now().UnixNano()), Transport: c.Transport}
-	n.codec = wire.NewCodec(wire.PacketIdentity(c.Machine, c.Cluster, c.Self))
+	n.codec = wire.NewCodec(n.identity(c.Self))
 	if n.Transport == nil {
 		n.Transport = newPeers(n)
 	}
-	for _, id := range c.System.Population() {
+	for _, id := range model.IDs(c.Members) {
 		if id != c.Self {
 			n.links = append(n.links, newLink(n, id))
 		}
 	}
+	for i, p := range c.Players {
+		n.outlets = append(n.outlets, newOutlet(n, model.ID(c.Members+1+i), p))
+	}
 	return n
 }
 
-// Run sends packets until Killed is done. When it returns, the queues no longer change.
+func (n *Net) identity(agent model.ID) wire.Identity {
+	return wire.PacketIdentity(n.c.Machine, n.c.Members, n.c.Cluster, agent)
+}
+
+// Run sends packets and calls players until Killed is done. When it returns, the queues no longer change.
 func (n *Net) Run() {
 	var sending sync.WaitGroup
 	for _, l := range n.links {
 		sending.Go(func() { l.run(n.c.Killed) })
 	}
+	for _, o := range n.outlets {
+		for range o.AtOnce {
+			sending.Go(o.run)
+		}
+	}
+	<-n.c.Killed.Done()
 	sending.Wait()
+	for _, o := range n.outlets {
+		o.clear("the node has ended")
+	}
 	n.receiving.Lock() // waits for the packets that are being received; later ones are refused
 	defer n.receiving.Unlock()
 	if p, ok := n.Transport.(*peers); ok {
@@ -125,20 +145,26 @@ func (n *Net) Clear() {
 	for _, l := range n.links {
 		l.clear()
 	}
+	for _, o := range n.outlets {
+		o.clear("the agent has begun again")
+	}
 	n.Inbox.clear(n.c.Self)
 	n.Inbox.mu.Lock()
 	defer n.Inbox.mu.Unlock()
 	n.Inbox.seal.IsSet, n.seal = false, nil
 }
 
-// Send queues a message to an agent, which can be this one. Call Flush afterwards.
+// Send queues a message to an agent, which can be this one or a stand-in. Call Flush afterwards.
 func (n *Net) Send(m wire.Message) {
-	if m.To != n.c.Self {
+	switch {
+	case m.To == n.c.Self:
+		dropped := n.Inbox.add(n.Delivery(m.To, new(m.Ref(m.To)), m.Body))
+		n.drop(dropped, m.To, tooMany)
+	case int(m.To) > n.c.Members:
+		n.outlets[int(m.To)-n.c.Members-1].deliver(m)
+	default:
 		n.linkTo(m.To).deliver(m)
-		return
 	}
-	dropped := n.Inbox.loopBack(n.Delivery(m.To, new(m.Ref(m.To)), m.Body))
-	n.drop(dropped, m.To, tooMany)
 }
 
 // SendAnswer queues a message to a client that can wait at a peer. Call Flush afterwards.

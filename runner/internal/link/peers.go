@@ -71,7 +71,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	}
 	err := p.postPieces(ctx, to, address, packet)
 	if errors.Is(err, errRejected) { // to repeat it would hold up the smaller ones for ever
-		p.n.c.Log.PrintOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", port.MaxPacket, to)
+		p.n.c.Log.With("peer", to).PrintOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", port.MaxPacket, to)
 		p.n.c.Reports.CheckLoss("messages were lost")
 		return errLost
 	}
@@ -101,7 +101,7 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 	r.Host = "localhost" // see port.permit
 	answer, err := p.clients[to].Do(r)
 	if refusal, ok := errors.AsType[mtls.Refusal](err); ok {
-		p.n.c.Log.PrintOnce(address, "there is no connection to agent %d at %s: %v", to, address, refusal)
+		p.n.c.Log.With("peer", to).PrintOnce(address, "there is no connection to agent %d at %s: %v", to, address, refusal)
 	}
 	if err != nil {
 		return err
@@ -116,12 +116,12 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 		if !isNode {
 			stamps = nil
 		}
-		p.n.Hear(to, stamps, wire.ReadLinkHead(stamps, len(p.n.c.System.Agents)))
+		p.n.Hear(to, stamps, wire.ReadLinkHead(stamps, p.n.c.Members))
 		return nil
 	case answer.StatusCode == http.StatusServiceUnavailable && string(reason) == p.n.c.ErrStopped.Error()+"\n":
 		return p.n.c.ErrStopped
 	case answer.StatusCode != http.StatusServiceUnavailable:
-		p.n.c.Log.PrintOnce(address, "agent %d at %s rejects this node: %.200q", to, address, reason)
+		p.n.c.Log.With("peer", to).PrintOnce(address, "agent %d at %s rejects this node: %.200q", to, address, reason)
 		return fmt.Errorf("%w: %.200q", errRejected, reason)
 	}
 	return fmt.Errorf("%.200q", reason)

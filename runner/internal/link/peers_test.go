@@ -24,7 +24,7 @@ func TestPiecesForAnEarlierRelease(t *testing.T) {
 	}))
 	defer earlier.Close()
 	var log lines
-	s := newNet(t, Config{Self: 1, Peers: map[model.ID]string{2: earlier.Listener.Addr().String()}, Log: nodelog.New(log.add)})
+	s := newNet(t, Config{Self: 1, Peers: map[model.ID]string{2: earlier.Listener.Addr().String()}, Log: nodelog.New(log.add, nil)})
 	if err := s.Transport.Send(t.Context(), 2, make([]byte, port.MaxPacket+1)); !errors.Is(err, errLost) || strings.Count(log.String(), "upgrade it") != 1 {
 		t.Errorf("it returns %v, and logs the cure %d times", err, strings.Count(log.String(), "upgrade it"))
 	}

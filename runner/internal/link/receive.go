@@ -51,6 +51,9 @@ func (n *Net) receive(packet []byte, authenticate func(from model.ID) error) (re
 	if err != nil {
 		return receipt{}, err
 	}
+	if int(h.From) > n.c.Members {
+		return receipt{}, fmt.Errorf("its sender, agent %d, is a stand-in, which no node runs", h.From)
+	}
 	received, answers, err := n.readMessages(h, messages)
 	if err != nil {
 		return receipt{}, err

@@ -29,6 +29,8 @@ type queueSeal struct {
 	Incarnation int                     `json:"incarnation"`       // an earlier release can keep the seal while it runs
 	Meaning     string                  `json:"meaning,omitempty"` // of the bodies
 	Peers       map[model.ID]sealedPeer `json:"peers"`
+
+	HasLostCalls bool `json:"lost_calls,omitempty"` // the stop has ended calls of players, which are never stored
 }
 
 type sealedPeer struct {
@@ -54,19 +56,34 @@ type sealedMessage struct {
 
 func (p sealedPeer) isEmpty() bool { return len(p.In.Waiting)+len(p.Out.Waiting) == 0 }
 
-// KeepsQueues reports whether the node stores a seal when it stops.
-func (n *Net) KeepsQueues() bool {
+func (p *sealedPeer) dropMessages() {
+	p.In.Waiting, p.Out = nil, sealedLink{Sender: p.Out.Abandoned()}
+}
+
+// keepsQueues reports whether the messages in a seal count at the next start.
+func (n *Net) keepsQueues() bool {
 	return n.c.System.Network != model.TCP && n.c.HasStorage && len(n.links) > 0
 }
 
-// sealsWhenQuiet reports whether it also does so while it runs.
+// HasPlayers reports whether the node makes calls for stand-ins.
+func (n *Net) HasPlayers() bool {
+	return slices.ContainsFunc(n.outlets, func(o *outlet) bool { return o.AtOnce > 0 })
+}
+
+// SealsAtStop reports whether the node stores a seal when it stops.
+func (n *Net) SealsAtStop() bool {
+	recordsCalls := n.c.HasStorage && n.HasPlayers()
+	return n.keepsQueues() || recordsCalls
+}
+
+// sealsWhenQuiet reports whether it also does so while it runs. A call can be under way at any time.
 func (n *Net) sealsWhenQuiet() bool {
-	return n.KeepsQueues() && n.run().SealsWhenQuiet() && !unchecked.AllowsLoss(n.c.System)
+	return n.keepsQueues() && n.run().SealsWhenQuiet() && !n.HasPlayers() && !unchecked.AllowsLoss(n.c.System)
 }
 
 // meaningOfBodies changes with each upgrade after which a node would refuse its own earlier packets, or loses messages at a restart.
 func (n *Net) meaningOfBodies() string {
-	i := wire.PacketIdentity(n.c.Machine, n.c.Cluster, n.c.Self)
+	i := n.identity(n.c.Self)
 	return fmt.Sprint(i.Algo, i.Params, i.Types, n.c.System.Network)
 }
 
@@ -100,7 +117,10 @@ func (n *Net) Load(text []byte) (err error) {
 }
 
 // Restored says what a node has of its last run.
-type Restored struct{ HasNumbers, HasQueues bool }
+type Restored struct {
+	HasNumbers, HasQueues bool
+	HasEndedCalls         bool // all calls of its players had returned, and the agent had their results
+}
 
 // Restore takes what Load has found, if it belongs to the stored incarnation. The override is
 // runner.Config.Incarnation. No other goroutine may use the links yet.
@@ -114,12 +134,12 @@ func (n *Net) Restore(incarnation, override int) Restored {
 	if err != nil || s.Incarnation != incarnation || isExcused {
 		return Restored{}
 	}
-	r := Restored{HasNumbers: true, HasQueues: !hasOnlyNumbers}
+	r := Restored{HasNumbers: true, HasQueues: !hasOnlyNumbers, HasEndedCalls: !hasOnlyNumbers && !s.HasLostCalls}
 	for _, l := range n.links {
 		peer := s.Peers[l.to]
-		if s.Meaning != n.meaningOfBodies() || !n.KeepsQueues() {
+		if s.Meaning != n.meaningOfBodies() || !n.keepsQueues() {
 			r.HasQueues = r.HasQueues && peer.isEmpty()
-			peer.In.Waiting, peer.Out = nil, sealedLink{Sender: peer.Out.Abandoned()}
+			peer.dropMessages()
 		}
 		from := &n.Inbox.senders[l.to-1]
 		from.Receiver = peer.In.Receiver
@@ -138,9 +158,14 @@ func (n *Net) Restore(incarnation, override int) Restored {
 func (n *Net) Seal() (hasMessages bool) {
 	s := queueSeal{Incarnation: n.incarnation, Meaning: n.meaningOfBodies(), Peers: map[model.ID]sealedPeer{}}
 	for _, l := range n.links {
-		s.Peers[l.to] = sealedPeer{n.Inbox.sealed(l.to), l.sealed()}
-		hasMessages = hasMessages || !s.Peers[l.to].isEmpty()
+		peer := sealedPeer{n.Inbox.sealed(l.to), l.sealed()}
+		if !n.keepsQueues() {
+			peer.dropMessages()
+		}
+		s.Peers[l.to] = peer
+		hasMessages = hasMessages || !peer.isEmpty()
 	}
+	s.HasLostCalls = slices.ContainsFunc(n.outlets, func(o *outlet) bool { return o.isCutShort })
 	n.seal = s.encode()
 	return hasMessages
 }

@@ -2,7 +2,9 @@
 package nodelog
 
 import (
+	"context"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -16,8 +18,13 @@ import (
 // Log writes lines for the operator. They contain no control characters. Repeated lines are
 // written once, and counted.
 type Log struct {
-	out func(line string)
+	out    func(line string)
+	logger *slog.Logger
+	*repeats
+}
 
+// repeats is shared by a Log and the results of its With.
+type repeats struct {
 	mu      sync.Mutex
 	sources map[string]*source
 }
@@ -42,23 +49,46 @@ const (
 // ThisNode is the source of lines about this node.
 const ThisNode = "this node"
 
-// New returns a log that calls out with each line, unless that is nil.
-func New(out func(line string)) *Log {
-	return &Log{out: out, sources: map[string]*source{}}
-}
-
-// Printf writes a line.
-func (l *Log) Printf(format string, args ...any) {
-	if l.out != nil {
-		l.out(printable.Line(fmt.Sprintf(format, args...)))
+// New returns a log that writes each line to out and to logger. Both can be nil.
+func New(out func(line string), logger *slog.Logger) *Log {
+	if logger == nil {
+		logger = slog.New(slog.DiscardHandler)
 	}
+	return &Log{out, logger, &repeats{sources: map[string]*source{}}}
 }
 
-// PrintOnce writes a line, unless it repeats an earlier one about the same source.
+// With returns the log with an attribute for its logger.
+func (l *Log) With(key string, value any) *Log {
+	return &Log{l.out, l.logger.With(key, value), l.repeats}
+}
+
+// Printf writes a line that needs no reaction.
+func (l *Log) Printf(format string, args ...any) { l.Logf(slog.LevelInfo, format, args...) }
+
+// Warnf writes a warning. Without a level to show that, the line begins with the word.
+func (l *Log) Warnf(format string, args ...any) {
+	l.write(slog.LevelWarn, "warning: ", fmt.Sprintf(format, args...))
+}
+
+// Logf writes a line with a level.
+func (l *Log) Logf(level slog.Level, format string, args ...any) {
+	l.write(level, "", fmt.Sprintf(format, args...))
+}
+
+func (l *Log) write(level slog.Level, prefix, line string) {
+	line = printable.Line(line)
+	if l.out != nil {
+		l.out(prefix + line)
+	}
+	l.logger.Log(context.Background(), level, line)
+}
+
+// PrintOnce writes a line with the level of a warning, unless it repeats an earlier one about the
+// same source.
 func (l *Log) PrintOnce(about, format string, args ...any) {
 	line := Shorten(fmt.Sprintf(format, args...), maxLine)
 	if l.allow(about, line) {
-		l.Printf("%s", line)
+		l.write(slog.LevelWarn, "", line)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 func TestNobodyMutesTheLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var said []string
-		l := New(func(line string) { said = append(said, line) })
+		l := New(func(line string) { said = append(said, line) }, nil)
 		for host := range 2 * maxSources {
 			for i := range 100 {
 				l.PrintOnce(fmt.Sprint("host", host), "host %d says %d\n%s", host, i, strings.Repeat("x", 1<<10))

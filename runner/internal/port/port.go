@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"log/slog"
 	"net"
 	"net/http"
 	"slices"
@@ -85,7 +86,7 @@ func New(role Role, l net.Listener, credentials *mtls.Credentials, allowedHosts 
 		p.listener = headerListener{p.listener, make(Slots, MaxLargeHeaders)}
 	}
 	if tcp != nil && !loopback && credentials == nil {
-		p.log.Printf("warning: %s listens at %s without TLS, so whoever reaches it can %s", role.name, tcp, role.exposed)
+		p.log.Warnf("%s listens at %s without TLS, so whoever reaches it can %s", role.name, tcp, role.exposed)
 	}
 	return p
 }
@@ -102,7 +103,7 @@ func (p *Port) Start() {
 	}
 	p.serving.Go(func() {
 		if err := p.server.Serve(p.listener); !errors.Is(err, http.ErrServerClosed) {
-			p.log.Printf("%s is closed: %v", p.Role.name, err)
+			p.log.Logf(slog.LevelError, "%s is closed: %v", p.Role.name, err)
 		}
 	})
 }

@@ -33,7 +33,7 @@ func serve(t *testing.T, role Role, limit int, handler http.HandlerFunc) server 
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := New(role, l, nil, nil, nodelog.New(func(line string) { t.Errorf("the port logs: %s", line) }))
+	p := New(role, l, nil, nil, nodelog.New(func(line string) { t.Errorf("the port logs: %s", line) }, nil))
 	p.conns.limit = limit
 	p.Handler = handler
 	p.Start()

@@ -70,7 +70,7 @@ func (r *Reports) Add(f Fault, sentence string) {
 	}
 	_, isKnown := r.sentences.LoadOrStore(f, sentence)
 	if !isKnown {
-		r.Log.Printf("warning: %s", sentence)
+		r.Log.With("fault", string(f)).Warnf("%s", sentence)
 	}
 }
 
@@ -79,8 +79,21 @@ func (r *Reports) Exceed(b model.Budget, what, flags string) {
 	if r.Has(faultOf(b)) {
 		return
 	}
-	explore := cmp.Or(r.Explore, "explore "+trace.CommandLine(trace.SettingOf(r.System).Flags()...))
+	explore := cmp.Or(r.Explore, "explore "+trace.CommandLine(searchFlags(r.System)...))
 	r.Add(faultOf(b), fmt.Sprintf("%s, which the checked system does not allow: check it with %s %s", what, explore, flags))
+}
+
+// searchFlags returns the flags of a system, with the bounds that keep its search finite.
+func searchFlags(sys *model.System) []string {
+	bounded, _ := sys.TestBounds()
+	setting := trace.SettingOf(sys)
+	setting.Params = bounded.Params
+	flags := setting.Flags()
+	if bounded.Agents == 0 {
+		at := slices.Index(flags, "--agents")
+		flags = slices.Delete(flags, at, at+2)
+	}
+	return flags
 }
 
 // allowedTo returns the flag for wipes or restarts, and the agents that may have them.
@@ -148,7 +161,7 @@ func (r *Reports) CheckLoss(what string) {
 
 // LogDrop logs the first drop of messages from or to a peer for each reason. The caller counts them.
 func (r *Reports) LogDrop(format string, peer model.ID) {
-	r.Log.PrintOnce(nodelog.ThisNode, format, peer)
+	r.Log.With("peer", peer).PrintOnce(nodelog.ThisNode, format, peer)
 	r.CheckLoss("messages were lost")
 }
 

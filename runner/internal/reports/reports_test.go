@@ -15,7 +15,7 @@ func TestOnlyTheFirstForbiddenFaultOfAKindIsReported(t *testing.T) {
 	r := Reports{
 		System: &model.System{Restart: []model.ID{1, 2}, Budgets: map[model.Budget]int{model.Restarts: 1}},
 		Self:   2, Explore: "explore", Count: func(model.Budget) int { return restarts },
-		Log: nodelog.New(func(string) { logged++ }),
+		Log: nodelog.New(func(string) { logged++ }, nil),
 	}
 	r.CheckStart(tracelog.Restart)
 	r.Add(Drift, "")

@@ -53,9 +53,9 @@ type contact struct {
 
 func isRecent(t time.Time) bool { return !t.IsZero() && time.Since(t) < DisputeTime }
 
-// New returns an empty roster.
-func New(sys *model.System, self model.ID) *Roster {
-	return &Roster{sys: sys, self: self, stamps: make([]stamp, len(sys.Agents)), contacts: make([]contact, len(sys.Agents))}
+// New returns an empty roster of the first agents of a system, which nodes run.
+func New(sys *model.System, members int, self model.ID) *Roster {
+	return &Roster{sys: sys, self: self, stamps: make([]stamp, members), contacts: make([]contact, members)}
 }
 
 // Unconfirmed returns Status.Unconfirmed.
@@ -65,7 +65,7 @@ func (r *Roster) Unconfirmed() []model.ID {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.DeleteFunc(r.sys.Population(), func(id model.ID) bool { return id == r.self || r.contacts[id-1].hasMet })
+	return slices.DeleteFunc(model.IDs(len(r.contacts)), func(id model.ID) bool { return id == r.self || r.contacts[id-1].hasMet })
 }
 
 // Accusers returns the peers because of which this node serves nothing.

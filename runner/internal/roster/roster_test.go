@@ -22,7 +22,7 @@ var savers = &model.System{Agents: []model.Node{model.Of(saver{}), model.Of(save
 
 // begun returns the roster of a node that has started with an empty folder.
 func begun(self model.ID, folder int) *Roster {
-	r := New(savers, self)
+	r := New(savers, 2, self)
 	r.Propose(stamp{}.Begin(continuity.Start{Folder: folder, Run: folder}), stamp{})
 	r.Saved(continuity.Position{Seq: 1})
 	return r
@@ -40,7 +40,7 @@ func TestAPeerConfirmsOnlyWhatItHasHeard(t *testing.T) {
 func TestAStoredRosterAccusesAnEmptiedPeer(t *testing.T) {
 	first := begun(1, 10)
 	first.Hear(2, begun(2, 20).Tell(1))
-	stored, restarted := first.Encode(nil), New(savers, 1)
+	stored, restarted := first.Encode(nil), New(savers, 2, 1)
 	if _, err := restarted.Load(stored); err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +55,7 @@ func TestAStoredRosterAccusesAnEmptiedPeer(t *testing.T) {
 
 // Release v0.1.4 writes no counts of wipes.
 func TestARosterWithoutWipesKeepsItsRefusal(t *testing.T) {
-	r := New(savers, 1)
+	r := New(savers, 2, 1)
 	if _, err := r.Load(wire.WithChecksum(wire.AppendNumbers(nil, 1, 2, 7, 0, 0, 8, 3, 2, 1, 3, 5, 11, 0, 0, 12, 0, 0, 0, 0, 1, 21, 0, 0, 22, 0, 0, 0, 0, 1))); err != nil {
 		t.Fatal(err)
 	}

@@ -47,7 +47,7 @@ func open(t testing.TB, dir string) (*writer, error) {
 		t.Fatal(err)
 	}
 	s := &Store{
-		Machine: m, Self: 1, Log: nodelog.New(nil),
+		Machine: m, Members: 1, Self: 1, Log: nodelog.New(nil, nil),
 		EncodeRoster: func() []byte { return []byte("roster") }, LoadRoster: func([]byte) error { return nil },
 	}
 	r, found, err := s.Open(dir, fileName)

@@ -167,7 +167,7 @@ func (s *Store) tryRestart(r Record) error {
 
 // identity returns the identity in the records of this node.
 func (s *Store) identity() wire.Identity {
-	i := wire.PacketIdentity(s.Machine, s.Cluster, s.Self)
+	i := wire.PacketIdentity(s.Machine, s.Members, s.Cluster, s.Self)
 	i.Format, i.Types = RecordFormat, s.Machine.StateTypes[s.Self-1]
 	if s.Cluster != "" {
 		i.Format = NamedRecordFormat

@@ -18,6 +18,7 @@ import (
 // concurrent use.
 type Store struct {
 	Machine *machine.Machine
+	Members int // see wire.PacketIdentity
 	Log     *nodelog.Log
 
 	// These are as in runner.Config. After Open, Storage is nil only if nothing is stored.

@@ -26,6 +26,7 @@ type Schedule struct {
 
 	timers   []string             // the actions of kind Timer, except countdowns
 	due      map[string]time.Time // of the running timers
+	since    map[string]time.Time // when each of them became possible, or last expired
 	awaited  map[string]string    // by timer: the last result of model.Action.Awaits
 	received bool                 // a message from another agent has arrived since the last review
 
@@ -54,7 +55,7 @@ func NewSchedule(node model.Node, d Durations, random rand.Source) *Schedule {
 	timers := slices.DeleteFunc(machine.Actions(model.Timer, node), func(name string) bool { return isCountdown(name, node) })
 	return &Schedule{
 		Durations: d, rng: rand.New(random),
-		timers: timers, due: map[string]time.Time{}, awaited: map[string]string{},
+		timers: timers, since: map[string]time.Time{}, due: map[string]time.Time{}, awaited: map[string]string{},
 		steps: machine.Actions(model.Step, node), mayStep: true, made: map[ownStep]bool{},
 	}
 }
@@ -88,6 +89,9 @@ func (s *Schedule) Review(possible func(action string) bool, awaits func(action 
 			delete(s.due, name)
 			continue
 		}
+		if !s.IsRunning(name) {
+			s.since[name] = time.Now()
+		}
 		restarts := s.received
 		if progress, ok := awaits(name); ok {
 			restarts = progress != s.awaited[name]
@@ -99,6 +103,15 @@ func (s *Schedule) Review(possible func(action string) bool, awaits func(action 
 		}
 	}
 	s.received = false
+}
+
+// starvedAfter is a number of durations. An undisturbed timer expires after at most two.
+const starvedAfter = 10
+
+// IsStarved reports whether messages keep a timer from expiring, although a search assumes that it does.
+func (s *Schedule) IsStarved(a model.NodeAction) bool {
+	isAtRisk := a.Fair && a.Awaits == nil && !a.AwaitsSilence && s.IsRunning(a.Name)
+	return isAtRisk && s.due[a.Name].Sub(s.since[a.Name])/starvedAfter > cmp.Or(s.Timers[a.Name], s.Timer)
 }
 
 // ShortestTimer returns the least duration of a timer, of any agent.

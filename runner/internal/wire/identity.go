@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
@@ -30,8 +31,13 @@ const (
 	NamedPacketFormat = "caulk/packet/v2"
 )
 
-// PacketIdentity returns the identity in the packets to an agent.
-func PacketIdentity(m *machine.Machine, cluster string, agent model.ID) Identity {
+// PacketIdentity returns the identity in the packets to an agent. members is the number of agents
+// that nodes run. The stand-ins after them count only if the IDs of named clients follow them.
+func PacketIdentity(m *machine.Machine, members int, cluster string, agent model.ID) Identity {
+	agents := members
+	if slices.ContainsFunc(m.Sys.Agents, model.Node.Serves) {
+		agents = len(m.Sys.Agents)
+	}
 	format := PacketFormat
 	if cluster != "" {
 		format = NamedPacketFormat
@@ -40,7 +46,7 @@ func PacketIdentity(m *machine.Machine, cluster string, agent model.ID) Identity
 	for name := range m.Sys.LocalParams() {
 		delete(params, name)
 	}
-	return Identity{format, m.Sys.Name, agent, len(m.Sys.Agents), params, m.Messages, cluster}
+	return Identity{format, m.Sys.Name, agent, agents, params, m.Messages, cluster}
 }
 
 // Prefix encodes the identity.

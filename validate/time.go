@@ -1,0 +1,138 @@
+package validate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace/tracelog"
+)
+
+// In the model, a countdown expires on time. A real node can be paused or dead then. A paused node
+// makes the expiry its next step, so that step gets the time at which it was due. A silent node, whose
+// incarnation has no further durable step, gets expiries that no trace has: see silence.go.
+
+// timeline is the time of one agent, in microseconds of a clock that all agents share.
+type timeline struct {
+	now        int64       // of its last durable step
+	lag        int64       // how far its own clock is behind, at least
+	countdowns []countdown // those that run
+	last       *record     // that step
+	after      []byte      // the state after it
+}
+
+type countdown struct {
+	action string
+	due    int64
+}
+
+// timeOf returns the time of a step that is its agent's next. No message arrives before it is sent,
+// and no clock runs backwards, so an earlier reading shows that the clock is behind.
+func (c *checker) timeOf(r *record) int64 {
+	t := &c.cursors[r.Agent].timeline
+	at := r.At + t.lag
+	if i := t.indexOf(r.Action); i >= 0 && r.tick > 0 {
+		at = min(at, t.countdowns[i].due)
+	}
+	if r.Message != nil && r.Message.Ref != nil {
+		if m := c.network.messages[*r.Message.Ref]; m != nil {
+			at = max(at, m.time)
+		}
+	}
+	return max(at, t.now)
+}
+
+func (t *timeline) indexOf(action string) int {
+	return slices.IndexFunc(t.countdowns, func(c countdown) bool { return c.action == action })
+}
+
+// passTime precedes the evaluation of a durable step.
+func (c *checker) passTime(r *record, o machine.Outcome) {
+	now := c.timeOf(r)
+	c.properties.beginBefore(r)
+	for _, id := range c.ids {
+		if c.properties.begun && c.cursors[id].isSilent() {
+			c.expireUntil(id, now)
+		}
+	}
+	t := &c.cursors[r.Agent].timeline
+	if r.Seq == 1 {
+		t.countdowns = nil
+	}
+	t.lag = max(t.lag, now-r.At)
+	t.now, t.last, t.after = now, r, o.After
+	t.apply(o.Timing)
+}
+
+// apply starts and stops countdowns at the present time.
+func (t *timeline) apply(timing model.Timing) {
+	if timing == (model.Timing{}) {
+		return
+	}
+	for i, expiry := range model.Countdowns(t.last.machine.Sys.Node(t.last.Agent)) {
+		isStarted, isStopped := timing.Started>>i&1 != 0, timing.Stopped>>i&1 != 0
+		if at := t.indexOf(expiry.Name); at >= 0 && (isStarted || isStopped) {
+			t.countdowns = slices.Delete(t.countdowns, at, at+1)
+		}
+		if isStarted {
+			length := time.Duration(expiry.Ticks) * t.last.tick
+			t.countdowns = append(t.countdowns, countdown{expiry.Name, t.now + length.Microseconds()})
+		}
+	}
+}
+
+// isSilent reports whether a countdown runs after the last durable step of an incarnation.
+func (c *cursor) isSilent() bool {
+	if len(c.countdowns) == 0 {
+		return false
+	}
+	isOfIncarnation := func(s *segment) bool { return s.head.Incarnation == c.last.Incarnation }
+	return c.last.Seq >= c.segments[slices.IndexFunc(c.segments, isOfIncarnation)].durable
+}
+
+// mostExpiries limits the expiries of one silent node, whose countdown can start itself again.
+const mostExpiries = 100_000
+
+// expireUntil makes the expiries of a silent node that are due before a time.
+func (c *checker) expireUntil(id model.ID, now int64) {
+	t, p := &c.cursors[id].timeline, c.properties
+	for len(t.countdowns) > 0 && p.result.NotJudged == "" {
+		next := slices.MinFunc(t.countdowns, func(a, b countdown) int { return cmp.Compare(a.due, b.due) })
+		if next.due > now {
+			return
+		}
+		s := p.silenceOf(id, t.after)
+		s.expiries++
+		var timing model.Timing
+		var err error
+		switch {
+		case t.last.tick == 0:
+			err = errNoTick
+		case s.expiries > mostExpiries:
+			err = fmt.Errorf("it is silent for more than %d expiries", mostExpiries)
+		default:
+			timing, err = p.expire(s, t.last, tracelog.Step{Point: t.last.Point, Move: tracelog.Act, Action: next.action})
+		}
+		if err != nil {
+			s.failure, t.countdowns = err, nil
+			return
+		}
+		t.now = max(t.now, next.due)
+		t.apply(timing)
+	}
+}
+
+// noteClocks says that the order of the steps is in doubt, if it has led to a violation.
+func (c *checker) noteClocks() {
+	for _, id := range c.ids {
+		t := c.cursors[id].timeline
+		isOfLeases := t.last != nil && t.last.tick > 0
+		if c.result.Violation != nil && isOfLeases && t.lag > 0 {
+			c.note(clockNote, fmt.Sprintf("the clock of agent %d is behind another by at least %s, so a countdown can seem to overlap with a step that it has not: synchronize the clocks",
+				id, time.Duration(t.lag)*time.Microsecond))
+		}
+	}
+}
