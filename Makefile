@@ -131,6 +131,7 @@ controlled: ## caulk's tests that need caulk check
 	go run ./cmd/caulk check -C sim/internal/cases -vet=off .
 	.ci/atleast 4 go run ./cmd/caulk check -vet=off -run Example ./sim ./sim/history ./sim/workload
 	.ci/atleast 1 go run ./cmd/caulk check -vet=off ./runner/internal/conformance
+	.ci/atleast 1 go run ./cmd/caulk check -vet=off -run TestProgram ./examples/ship/cmd/publisher
 
 uses: ## a short example of each use: a library, a service with real clients, a race, a cluster
 	go -C examples/etcdraft/v37 $(TEST) ./first

@@ -97,7 +97,7 @@ func (p Player) check(sys *model.System, role string) error {
 	case !slices.ContainsFunc(sys.Agents, func(n model.Node) bool { return n.Role() == role }):
 		return errors.New("no agent has this role: give it to the stand-in with model.Named")
 	case p.body != sys.Agents[0].BodyType():
-		return fmt.Errorf("it takes a %s, but the messages have the type %s", p.body, sys.Agents[0].BodyType())
+		return fmt.Errorf("it takes messages of the type %s, but those of the system have the type %s", p.body, sys.Agents[0].BodyType())
 	case p.atOnce < 1:
 		return fmt.Errorf("it cannot make %d calls at once: use at least 1", p.atOnce)
 	case p.atOnce > 1 && sys.Network.Ordered():

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"log/slog"
 	"maps"
 	"net"
 	"slices"
@@ -53,10 +52,13 @@ func (n *Node) logAddresses() {
 			n.log.With("peer", peer).Warnf("the address of agent %d is %.100q, but it must be HOST:PORT", peer, address)
 		}
 	}
-	if len(unknown) > 0 {
-		n.log.Logf(slog.LevelWarn, "the agents %v have no address, so messages to them are lost: add them as peers or, if they only stand in for clients or the world, name their roles in Config.Outside", unknown)
+	if len(unknown) == len(n.peers) { // it runs alone, and names an agent when it sends to one
+		return
 	}
-	if len(unknown) < len(n.peers) && n.c.Listener == nil {
+	if len(unknown) > 0 {
+		n.log.Warnf("the agents %v have no address, so messages to them are lost: add them as peers or, if they only stand in for clients or the world, name their roles in Config.Outside", unknown)
+	}
+	if n.c.Listener == nil {
 		n.log.Warnf("the node has Peers but no Listener, so it gets no messages from them: set Config.Listener")
 	}
 }

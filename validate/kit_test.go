@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
@@ -71,6 +72,9 @@ func tills(network model.Network, properties ...model.Property) *model.System {
 	}
 }
 
+// tickLength is in all heads. A step takes a microsecond.
+const tickLength = 100 * time.Microsecond
+
 // run simulates nodes and writes their traces.
 type run struct {
 	t       *testing.T
@@ -116,7 +120,7 @@ func newRun(t *testing.T, sys *model.System) *run {
 
 func (r *run) head(a *node, kept []byte) {
 	h := tracelog.Head{Schema: tracelog.Schema, Setting: trace.SettingOf(r.sys), Point: a.Point,
-		States: r.machine.StateTypes[a.Agent-1], Messages: r.machine.Messages, Kept: kept}
+		States: r.machine.StateTypes[a.Agent-1], Messages: r.machine.Messages, Kept: kept, Tick: tickLength}
 	if a.Seq > 0 {
 		h.State = a.state
 	}

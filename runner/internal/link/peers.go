@@ -59,7 +59,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	address, known := p.n.c.Peers[to]
 	switch {
 	case !known:
-		p.n.c.Reports.LogDrop("the address of agent %d is unknown: messages to it are lost", to)
+		p.n.c.Reports.LogDrop("the address of agent %d is unknown: messages to it are lost; if it is only a stand-in, name its role in Config.Outside", to)
 		return errLost
 	case len(packet) <= port.MaxPacket:
 		err := p.post(ctx, to, address, packet)

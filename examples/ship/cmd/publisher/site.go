@@ -23,7 +23,7 @@ func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case r.Method != http.MethodPut:
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-		fmt.Fprintln(w, s.text)
+		fmt.Fprint(w, s.text)
 	case err != nil:
 		http.Error(w, err.Error(), http.StatusBadRequest)
 	case token < s.token:
