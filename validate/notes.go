@@ -99,7 +99,7 @@ func (c *checker) noteLosses(messages []*message) {
 		return
 	}
 	first := lost[0]
-	c.note(lossNote, fmt.Sprintf("%s can have been lost, first that of step %d of agent %d, incarnation %d, to agent %d, which the checked system does not allow: check it with %s",
+	c.note(lossNote, fmt.Sprintf("%s can have been lost, first that of step %d of agent %d, incarnation %d, to agent %d, which the checked system does not allow: check it with %s in a search",
 		printable.Plural(int64(len(lost)), "message"), first.ref.Seq, first.from, first.ref.Incarnation, first.to, unchecked.LossFlags(c.Sys)))
 }
 

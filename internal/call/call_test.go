@@ -81,7 +81,7 @@ func sends(to ...model.ID) agent[int, note] {
 func TestMessagesToNobody(t *testing.T) {
 	for _, id := range []model.ID{0, -3} {
 		_, err := alone(t, sends(1, id)).Begin(0, 2)
-		wantError[*call.ValueError](t, err, fmt.Sprintf(`Fresh of agent 2 returns an invalid value: it sends note{Text: "%d", Lines: [], Index: map[], Next: nil} to %d: set To to the receiver's ID`, id, id))
+		wantError[*call.ValueError](t, err, fmt.Sprintf(`Fresh of agent 2 returns an invalid value: it sends note{Text: "%d", Lines: [], Index: map[], Next: nil} to %d: set To to the receiver's ID; to reach your program, add a stand-in agent (runner.Config.Outside)`, id, id))
 	}
 	_, err := alone(t, sends(1, 99)).Begin(0, 2)
 	wantError[*call.ValueError](t, err, `Fresh of agent 2 returns an invalid value: it sends note{Text: "99", Lines: [], Index: map[], Next: nil} to 99: the agents are 1 to 2`)

@@ -193,7 +193,6 @@ func (e *ValueError) Unwrap() error { return e.Err }
 // NoReceiver returns the error for a message to an ID below 1.
 func NoReceiver(m model.Message[any]) error {
 	body := canonical.Format(m.Body)
-	const advice = "set To to the receiver's ID"
-	brief := fmt.Sprintf("it sends a message to %d: %s; to reach your program, add a stand-in agent (runner.Config.Outside)", m.To, advice)
-	return errors.New(CauseFirst(brief, fmt.Sprintf("it sends %s to %d: %s", body, m.To, advice), body))
+	cause := fmt.Sprintf(" to %d: set To to the receiver's ID; to reach your program, add a stand-in agent (runner.Config.Outside)", m.To)
+	return errors.New(CauseFirst("it sends a message"+cause, "it sends "+body+cause, body))
 }
