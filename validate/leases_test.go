@@ -21,7 +21,7 @@ type leasehold struct {
 
 type coins = []model.Message[coin]
 
-func (lessee) Fresh(model.ID, []model.ID, int) (leasehold, coins)                    { return leasehold{}, nil }
+func (lessee) Fresh(model.ID, []model.ID, int) (leasehold, coins)                      { return leasehold{}, nil }
 func (lessee) Persist(s leasehold) leasehold                                           { return leasehold{Term: s.Term} }
 func (lessee) Restart(_ model.ID, _ []model.ID, _ int, s leasehold) (leasehold, coins) { return s, nil }
 func (lessee) Receive(s leasehold, _ model.Message[coin]) (leasehold, coins)           { return s, nil }
