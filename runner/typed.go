@@ -34,6 +34,8 @@ func (t Typed[S, M]) Send(ctx context.Context, message M) error { return t.n.Sen
 
 // State returns a copy of a committed state that the agent has had during the call. The countdowns
 // that were due before the call have expired in it. But a lease in it can be over when State returns.
+//
+// The entries of a model.Map are not copied, so that a large state costs little. Do not modify them.
 func (t Typed[S, M]) State(ctx context.Context) (S, error) {
 	return t.Await(ctx, func(S) bool { return true })
 }

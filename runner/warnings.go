@@ -2,7 +2,6 @@ package runner
 
 import (
 	"maps"
-	"net"
 	"slices"
 	"strings"
 	"time"
@@ -44,11 +43,10 @@ func (n *Node) logAddresses() {
 	var unknown []model.ID
 	for _, peer := range n.peers {
 		address := n.c.Peers[peer]
-		_, _, err := net.SplitHostPort(address)
 		switch {
 		case address == "":
 			unknown = append(unknown, peer)
-		case err != nil, strings.Contains(address, "/"):
+		case strings.Contains(address, "/"):
 			n.log.With("peer", peer).Warnf("the address of agent %d is %.100q, but it must be HOST:PORT", peer, address)
 		}
 	}

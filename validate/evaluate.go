@@ -30,7 +30,16 @@ type answer struct {
 	unknown      string // why it is not judged; empty if it is
 }
 
-func (a answer) fails() bool { return a.failure != nil || a.err != nil }
+// decides reports whether the answer makes its property violated, or reached.
+func (a answer) decides(p model.Property) bool {
+	switch {
+	case a.err != nil:
+		return true
+	case p.Kind == model.KindSometimes:
+		return a.applies && a.failure == nil
+	}
+	return a.failure != nil
+}
 
 func isOfWholeRuns(p model.Property) bool { return p.Kind == model.KindAtEnd || p.Kind.Liveness() }
 
@@ -61,31 +70,45 @@ func (c *propertyChecker) evaluate(t transition) {
 
 // judge evaluates a property in the worlds that the traces leave possible: see silence.go.
 func (c *propertyChecker) judge(p model.Property, t transition) answer {
-	if t.after.timed == nil || p.Kind == model.KindSometimes {
+	if t.after.timed == nil {
 		return c.answer(p, t.before.traced, t.after.traced)
 	}
-	c.doubt = ""
 	timed := c.answer(p, t.before.timed, t.after.timed)
-	if timed.unknown != "" || !timed.fails() {
+	if timed.unknown != "" || !timed.decides(p) {
 		return timed
 	}
-	doubt := c.doubt
-	if p.Kind == model.KindStep {
-		doubt = cmp.Or(doubt, t.undone)
-	}
 	traced := c.answer(p, t.before.traced, t.after.traced)
-	if !traced.fails() {
-		doubt = cmp.Or(doubt, c.whyWorldsDiffer())
+	switch {
+	case p.Kind == model.KindStep && t.undone != "":
+		traced.unknown = t.undone
+	case !traced.decides(p):
+		traced.unknown = cmp.Or(traced.unknown, c.whyWorldsDiffer())
 	}
-	traced.unknown = cmp.Or(traced.unknown, doubt)
 	return traced
+}
+
+// judgeExpiry follows an expiry that only the timed world has. Whatever it decides is in doubt.
+func (c *propertyChecker) judgeExpiry(id model.ID, before, after model.View) {
+	if c.result.Violation != nil {
+		return
+	}
+	for i, p := range c.Sys.Properties {
+		q := &c.result.Properties[i]
+		if isOfWholeRuns(p) || q.NotJudged != "" {
+			continue
+		}
+		a := c.answer(p, before, after)
+		if a.unknown != "" || a.decides(p) {
+			q.NotJudged = cmp.Or(a.unknown, whenDead(id))
+		}
+	}
 }
 
 func (c *propertyChecker) whyWorldsDiffer() string {
 	if len(c.silent) == 0 {
 		return "it depends on when a node has ended, which no trace shows"
 	}
-	return whenDead(slices.Min(slices.Collect(maps.Keys(c.silent))))
+	return whenDead(slices.Sorted(maps.Keys(c.silent))[0])
 }
 
 func (c *propertyChecker) answer(p model.Property, before, after model.View) (a answer) {

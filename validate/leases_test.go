@@ -14,9 +14,9 @@ import (
 type lessee struct{}
 
 type leasehold struct {
-	Holds       bool // until the lease ends
-	Term        int  // on disk
-	Lease, Wait model.Countdown
+	Holds             bool // until the lease ends
+	Term              int  // on disk
+	Lease, Wait, Ping model.Countdown
 }
 
 type coins = []model.Message[coin]
@@ -45,6 +45,11 @@ func (lessee) Actions() []model.Action[leasehold, coin] {
 			s.Wait.Start()
 			return s, nil
 		}),
+		input("ping", func(s leasehold) (leasehold, coins) {
+			s.Ping.Start()
+			return s, nil
+		}),
+		model.Expiry[leasehold, coin]("ping ends", 1, func(s *leasehold) *model.Countdown { return &s.Ping }, nil),
 		model.Expiry("lease ends", 2, func(s *leasehold) *model.Countdown { return &s.Lease }, func(s leasehold) (leasehold, coins) {
 			s.Holds = false
 			return s, nil
@@ -108,6 +113,11 @@ func TestALeaseCountsUntilItIsDue(t *testing.T) {
 			r.act(0, 1, "wait")
 			r.act(1.5, 2, "take")
 		}, "valid not judged holds"},
+		"the overlap would be over before the next step": {func(r *run) {
+			r.act(0, 1, "wait")
+			r.act(0.5, 2, "take")
+			r.act(2.5, 2, "lease ends")
+		}, "valid not judged holds"},
 		"a restart shows that it has not": {func(r *run) {
 			r.act(0, 1, "wait")
 			r.act(9, 2, "take")
@@ -138,6 +148,51 @@ func TestALeaseCountsUntilItIsDue(t *testing.T) {
 			if (p.Verdict == notJudged) != strings.Contains(p.NotJudged, "when agent 1 has ended") {
 				t.Errorf("%s: the property has the result %+v", name, p)
 			}
+		}
+	}
+}
+
+func TestOtherPropertiesOfASilentHolder(t *testing.T) {
+	bothHold := func(v model.View) bool {
+		return model.StateOf[leasehold](v, 1).Holds && model.StateOf[leasehold](v, 2).Holds
+	}
+	skipsCrashed := model.Always("one live holder", func(v model.View) error {
+		if bothHold(v) && !v.Crashed(1) {
+			return errors.New("both hold it")
+		}
+		return nil
+	})
+	asserts := model.Observe(0, func(holders int, e model.Event) int {
+		before, _ := e.Before.(leasehold) // nil at the beginning
+		switch after := e.After.(leasehold); {
+		case before.Holds == after.Holds:
+			return holders
+		case before.Holds:
+			return holders - 1
+		case holders > 0:
+			panic("two holders")
+		}
+		return 1
+	})
+	for _, c := range []struct {
+		at       float64
+		observer model.Observer
+		want     string
+	}{
+		{2.1, nil, "valid holds not reached"},
+		{1.9, nil, "violated violated reached"},
+		{2.1, asserts, "valid holds not reached"},
+		{1.9, asserts, "violated holds not reached"},
+	} {
+		sys := lessees()
+		sys.Observer, sys.Properties = c.observer, []model.Property{skipsCrashed, model.Sometimes("both", bothHold)}
+		r := newRun(t, sys)
+		r.act(0, 1, "take")
+		r.act(0, 1, "ping")
+		r.act(c.at, 2, "take")
+		report := check(t, sys, r.write())
+		if got := fmt.Sprint(report.Verdict, " ", report.Properties[0].Verdict, " ", report.Properties[1].Verdict); got != c.want {
+			t.Errorf("at %v, the verdicts are %q, and not %q: %+v", c.at, got, c.want, report)
 		}
 	}
 }

@@ -38,7 +38,6 @@ type propertyChecker struct {
 
 	unknown       string // why the traces do not show what the present evaluation has read; empty if they do
 	unknownMemory string // why they do not show the observer's memory; empty if they do
-	doubt         string // why a failure in the present evaluation proves nothing; empty if it does
 }
 
 func newPropertyChecker(m *machine.Machine, n *network, r *Report) *propertyChecker {
@@ -79,12 +78,7 @@ func (c *propertyChecker) step(r *record, after []byte, choice string) {
 	old, move := c.traced.states[r.Agent-1], c.move(r, choice)
 	c.setState(r.Agent, after)
 	c.record(r, move)
-	e := model.Event{Move: move, Agent: r.Agent, Before: old, After: c.traced.states[r.Agent-1]}
-	c.apply(&c.traced, r, e, r.Sent)
-	if c.timed != nil {
-		e.Before = c.timed.states[r.Agent-1]
-		c.apply(c.timed, r, e, r.Sent)
-	}
+	c.applyStep(r, model.Event{Move: move, Agent: r.Agent, Before: old, After: c.traced.states[r.Agent-1]})
 	if c.result.NotJudged == "" && c.result.Violation == nil {
 		t.after = c.views(c.network.clock)
 		c.evaluate(t)
@@ -120,7 +114,7 @@ func (c *propertyChecker) begin() {
 		}
 	}
 	if o := c.Sys.Observer; o != nil {
-		c.setMemory(&c.traced, last, o.Start())
+		c.checkObserver(last, c.setMemory(&c.traced, o.Start()))
 		for _, id := range c.Sys.Population() {
 			var sent []tracelog.Sent
 			for _, r := range c.begins {
@@ -129,7 +123,7 @@ func (c *propertyChecker) begin() {
 				}
 			}
 			e := model.Event{Move: model.Move{Kind: model.Beginning, From: id, To: id}, Agent: id, After: c.traced.states[id-1]}
-			c.apply(&c.traced, last, e, sent)
+			c.checkObserver(last, c.apply(&c.traced, e, sent))
 		}
 	}
 	c.setLabels(last)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -17,48 +18,84 @@ import (
 //   - In the timed world, the node makes each expiry, and its messages are delayed. The model has
 //     that run, so a proved property holds there. A property that holds there also holds in reality,
 //     where the node has done the same, or holds nothing because it is dead.
-//   - In the traced world, the node has crashed after its last step.
+//   - In the traced world, the node makes no further step. It counts as crashed when the countdowns
+//     of its last step are all due.
 //
 // A property is violated if it fails in both. If it fails only in the timed world, it is not judged.
+// The same goes for a Sometimes that is reached.
 
 // silence is what a node may have done since its last durable step.
 type silence struct {
-	durable, state []byte // before and after the expiries, in the types of its own machine
-	last           *record
+	last           *record // that step
+	durable, state []byte  // before and after the expiries, in the types of its own machine
 	expiries       int
 	hasSent        bool
-	failure        error // why its state is not known; nil if it is
+	unknownState   string // why an expiry could not be made; empty if all could
+
+	end    int64 // when the last countdown is due that ran after that step
+	isOver bool  // that time has passed, so no lease of the traces counts any more
 }
 
-var errNoTick = errors.New("its trace does not say how long a tick lasts")
+// mostExpiries limits the expiries of one silent node, whose countdown can start itself again.
+const mostExpiries = 100_000
 
 // silenceOf returns the silence of an agent, which it begins if necessary.
-func (c *propertyChecker) silenceOf(id model.ID, durable []byte) *silence {
+func (c *propertyChecker) silenceOf(t *timeline) *silence {
 	if c.timed == nil {
 		c.timed = &world{states: slices.Clone(c.traced.states), memory: c.traced.memory}
 	}
+	id := t.last.Agent
 	if c.silent[id] == nil {
-		c.silent[id] = &silence{durable: durable, state: durable}
+		c.silent[id] = &silence{last: t.last, durable: t.after, state: t.after, end: slices.MaxFunc(t.countdowns, byDue).due}
 	}
 	return c.silent[id]
 }
 
-// expire makes an expiry in the timed world. last is the agent's last durable step.
-func (c *propertyChecker) expire(s *silence, last *record, step tracelog.Step) (model.Timing, error) {
-	id := step.Agent
-	o, err := last.machine.Execute(&step, s.state)
-	if err != nil { // for example, because it makes a choice
-		return o.Timing, fmt.Errorf("its expiry %q cannot be repeated: %s", step.Action, firstLine(err))
-	}
-	state, err := c.Adopt(id, o.After, last.machine)
+// expire makes an expiry in the timed world. ok is false if its result is not known.
+func (c *propertyChecker) expire(s *silence, action string) (_ model.Timing, ok bool) {
+	id := s.last.Agent
+	o, after, err := c.repeat(s, action)
 	if err != nil {
-		return o.Timing, err
+		s.unknownState = fmt.Sprintf("%s, and %v", whenDead(id), err)
+		c.forgetMemory(id, s.unknownState)
+		return o.Timing, false
 	}
-	s.state, s.last, s.hasSent = o.After, last, s.hasSent || len(o.Sent) > 0
-	move := model.Move{Kind: model.Act, From: id, To: id, Action: step.Action}
-	e := model.Event{Move: move, Agent: id, Before: c.timed.states[id-1], After: c.States[id-1].MustDecode(string(state))}
-	c.apply(c.timed, last, e, o.Sent)
-	return o.Timing, nil
+	before := c.view(*c.timed, c.network.clock-1, nil)
+	s.state, s.hasSent = o.After, s.hasSent || len(o.Sent) > 0
+	move := model.Move{Kind: model.Act, From: id, To: id, Action: action}
+	err = c.apply(c.timed, model.Event{Move: move, Agent: id, Before: c.timed.states[id-1], After: after}, o.Sent)
+	if err != nil {
+		c.forgetMemory(id, whenDead(id))
+	}
+	c.judgeExpiry(id, before, c.view(*c.timed, c.network.clock-1, nil))
+	return o.Timing, true
+}
+
+// repeat calls the handler of an expiry. It also returns the next state as properties read it.
+func (c *propertyChecker) repeat(s *silence, action string) (o machine.Outcome, after any, err error) {
+	s.expiries++
+	switch {
+	case s.last.tick == 0:
+		return o, nil, errors.New("its trace does not say how long a tick lasts")
+	case s.expiries > mostExpiries:
+		return o, nil, fmt.Errorf("it is silent for more than %d expiries", mostExpiries)
+	}
+	o, err = s.last.machine.Execute(&tracelog.Step{Point: s.last.Point, Move: tracelog.Act, Action: action}, s.state)
+	if err != nil { // for example, because it makes a choice
+		return o, nil, fmt.Errorf("its expiry %q cannot be repeated: %s", action, firstLine(err))
+	}
+	state, err := c.Adopt(s.last.Agent, o.After, s.last.machine)
+	if err != nil {
+		return o, nil, err
+	}
+	return o, c.States[s.last.Agent-1].MustDecode(string(state)), nil
+}
+
+// forgetMemory gives up the observer, if it sees an agent.
+func (c *propertyChecker) forgetMemory(id model.ID, reason string) {
+	if c.isObserved(id) {
+		c.unknownMemory = cmp.Or(c.unknownMemory, reason)
+	}
 }
 
 // endSilence precedes a step of an agent. If the step shows that the expiries have not happened, and
@@ -69,14 +106,11 @@ func (c *propertyChecker) endSilence(id model.ID) (undone string) {
 	if s == nil {
 		return ""
 	}
-	if isRunOfModel := s.failure == nil && !s.hasChangedDisk(); isRunOfModel {
+	if s.unknownState == "" && !s.hasChangedDisk() {
 		return ""
 	}
-	undone = whenDead(id)
-	if c.isObserved(id) {
-		c.timed.doubt = cmp.Or(c.timed.doubt, undone)
-	}
-	return undone
+	c.forgetMemory(id, whenDead(id))
+	return whenDead(id)
 }
 
 // hasChangedDisk reports whether a restart would find another state after the expiries.

@@ -8,7 +8,6 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // In the model, a countdown expires on time. A real node can be paused or dead then. A paused node
@@ -53,11 +52,7 @@ func (t *timeline) indexOf(action string) int {
 func (c *checker) passTime(r *record, o machine.Outcome) {
 	now := c.timeOf(r)
 	c.properties.beginBefore(r)
-	for _, id := range c.ids {
-		if c.properties.begun && c.cursors[id].isSilent() {
-			c.expireUntil(id, now)
-		}
-	}
+	c.expireUntil(now)
 	t := &c.cursors[r.Agent].timeline
 	if r.Seq == 1 {
 		t.countdowns = nil
@@ -93,36 +88,40 @@ func (c *cursor) isSilent() bool {
 	return c.last.Seq >= c.segments[slices.IndexFunc(c.segments, isOfIncarnation)].durable
 }
 
-// mostExpiries limits the expiries of one silent node, whose countdown can start itself again.
-const mostExpiries = 100_000
+func byDue(a, b countdown) int { return cmp.Compare(a.due, b.due) }
 
-// expireUntil makes the expiries of a silent node that are due before a time.
-func (c *checker) expireUntil(id model.ID, now int64) {
-	t, p := &c.cursors[id].timeline, c.properties
-	for len(t.countdowns) > 0 && p.result.NotJudged == "" {
-		next := slices.MinFunc(t.countdowns, func(a, b countdown) int { return cmp.Compare(a.due, b.due) })
-		if next.due > now {
-			return
+// expireUntil makes the expiries of the silent nodes that are due up to a time, in their order.
+func (c *checker) expireUntil(now int64) {
+	p := c.properties
+	for p.begun && p.result.NotJudged == "" {
+		t, next := c.nextOfSilent()
+		if t == nil || next.due > now {
+			break
 		}
-		s := p.silenceOf(id, t.after)
-		s.expiries++
-		var timing model.Timing
-		var err error
-		switch {
-		case t.last.tick == 0:
-			err = errNoTick
-		case s.expiries > mostExpiries:
-			err = fmt.Errorf("it is silent for more than %d expiries", mostExpiries)
-		default:
-			timing, err = p.expire(s, t.last, tracelog.Step{Point: t.last.Point, Move: tracelog.Act, Action: next.action})
-		}
-		if err != nil {
-			s.failure, t.countdowns = err, nil
-			return
-		}
+		timing, ok := p.expire(p.silenceOf(t), next.action)
 		t.now = max(t.now, next.due)
 		t.apply(timing)
+		if !ok {
+			t.countdowns = nil
+		}
 	}
+	for _, s := range p.silent { //tidy:unordered each is set by itself
+		s.isOver = s.end <= now
+	}
+}
+
+// nextOfSilent returns the first countdown of all silent nodes, with its timeline, or nil.
+func (c *checker) nextOfSilent() (t *timeline, first countdown) {
+	for _, id := range c.ids {
+		cur := c.cursors[id]
+		if !cur.isSilent() {
+			continue
+		}
+		if next := slices.MinFunc(cur.countdowns, byDue); t == nil || next.due < first.due {
+			t, first = &cur.timeline, next
+		}
+	}
+	return t, first
 }
 
 // noteClocks says that the order of the steps is in doubt, if it has led to a violation.

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -13,39 +15,63 @@ import (
 
 // world is a system state without its network.
 type world struct {
-	states []any  // by agent; nil before it begins, and for a stand-in
-	memory any    // of the observer
-	doubt  string // why a failure that reads the memory proves nothing; empty if it does
+	states []any // by agent; nil before it begins, and for a stand-in
+	memory any   // of the observer
 }
 
 func (c *propertyChecker) isObserved(id model.ID) bool {
 	return c.Sys.Observer != nil && c.Sys.Observer.Sees(id)
 }
 
-// apply gives an agent the state after an event, and shows the event to the observer.
-func (c *propertyChecker) apply(w *world, r *record, e model.Event, sent []tracelog.Sent) {
+// apply gives an agent the state after an event, and shows the event to the observer. It returns an
+// error if that fails.
+func (c *propertyChecker) apply(w *world, e model.Event, sent []tracelog.Sent) error {
 	w.states[e.Agent-1] = e.After
 	if !c.isObserved(e.Agent) || c.unknownMemory != "" {
-		return
+		return nil
 	}
 	e.Sent = c.messages(e.Agent, sent)
-	var next any
 	memory := w.memory
-	hasReturned := c.call(r, "the observer", func() { next = c.Sys.Observer.See(memory, e) })
-	if hasReturned {
-		c.setMemory(w, r, next)
+	next, err := call.Guard(call.Site{What: "the observer"}, machine.Limit, func() (any, error) { return c.Sys.Observer.See(memory, e), nil })
+	if err != nil {
+		return err
+	}
+	return c.setMemory(w, next)
+}
+
+// applyStep applies a durable step to both worlds. Like a property, the observer must fail in both
+// for a violation.
+func (c *propertyChecker) applyStep(r *record, e model.Event) {
+	err := c.apply(&c.traced, e, r.Sent)
+	if c.timed == nil {
+		c.checkObserver(r, err)
+		return
+	}
+	e.Before = c.timed.states[e.Agent-1]
+	switch timedErr := c.apply(c.timed, e, r.Sent); {
+	case err != nil && timedErr != nil:
+		c.checkObserver(r, err)
+	case err != nil:
+		c.traced.memory = c.timed.memory
+	case timedErr != nil:
+		c.unknownMemory = c.whyWorldsDiffer()
+	}
+}
+
+func (c *propertyChecker) checkObserver(r *record, err error) {
+	if err != nil {
+		c.failed(r, noPanic, err)
 	}
 }
 
 // setMemory stores a copy of the observer's memory in its normal form, as a search does. It keeps the pointers,
 // because the observer can have constants that no agent has.
-func (c *propertyChecker) setMemory(w *world, r *record, memory any) {
-	var err error
+func (c *propertyChecker) setMemory(w *world, memory any) (err error) {
 	w.memory, _, err = c.Codecs.Memory.CopyAround(memory)
 	if err != nil {
-		c.violated(r, noPanic, "the observer returns an invalid value: "+err.Error())
-		c.stop("the observer returns an invalid value")
+		return fmt.Errorf("the observer returns an invalid value: %w", err)
 	}
+	return nil
 }
 
 // views shows both worlds at one moment: see silence.go.
@@ -56,68 +82,52 @@ type views struct {
 
 // views returns the current state as properties read it, at a time of the network's clock.
 func (c *propertyChecker) views(time int) views {
-	silent := maps.Clone(c.silent)
 	if c.timed == nil {
 		return views{traced: c.view(c.traced, time, nil)}
 	}
-	traced, timed := c.view(c.traced, time, silent), c.view(*c.timed, time, nil)
-	local, memory, network := timed.Local, timed.Memory, timed.Network
-	timed.Local = func(id model.ID) model.Local {
-		c.doubtSilence(id, silent[id], false)
-		return local(id)
-	}
-	timed.Memory = func() any {
-		c.doubt = cmp.Or(c.doubt, c.timed.doubt)
-		for _, id := range slices.Sorted(maps.Keys(silent)) {
-			c.doubtSilence(id, silent[id], false)
+	var crashed model.IDSet
+	for id, s := range c.silent { //tidy:unordered it is a set
+		if s.isOver {
+			crashed = crashed.With(id)
 		}
-		return memory()
 	}
-	timed.Network = func() []model.Message[any] {
-		for _, id := range slices.Sorted(maps.Keys(silent)) {
-			c.doubtSilence(id, silent[id], true)
-		}
-		return network()
-	}
-	return views{traced, timed}
+	return views{c.view(c.traced, time, crashed), c.view(*c.timed, time, nil)}
 }
 
-// doubtSilence records that a property reads what the timed world lacks of a silent agent.
-func (c *propertyChecker) doubtSilence(id model.ID, s *silence, readsNetwork bool) {
-	switch {
-	case s == nil:
-	case s.failure != nil:
-		c.doubt = cmp.Or(c.doubt, fmt.Sprintf("%s, and %v", whenDead(id), s.failure))
-	case readsNetwork && s.hasSent:
-		c.doubt = cmp.Or(c.doubt, whenDead(id))
-	}
-}
+// lack records that a property has read what no trace shows, unless the reason is empty.
+func (c *propertyChecker) lack(reason string) { c.unknown = cmp.Or(c.unknown, reason) }
 
-// view returns a world in which some agents have crashed. The values that it returns are shared. It
-// records when a property reads what no trace shows.
-func (c *propertyChecker) view(w world, time int, crashed map[model.ID]*silence) stepper.View {
+// view returns a world in which some agents have crashed. The values that it returns are shared.
+func (c *propertyChecker) view(w world, time int, crashed model.IDSet) stepper.View {
 	states := slices.Clone(w.states)
-	lack := func(reason string) { c.unknown = cmp.Or(c.unknown, reason) }
 	return stepper.View{
 		Sys: c.Sys,
 		Local: func(id model.ID) model.Local {
 			if c.network.outside[id] {
-				lack(fmt.Sprintf("it reads %s, a stand-in", c.Sys.NameOf(id)))
+				c.lack(fmt.Sprintf("it reads %s, a stand-in", c.Sys.NameOf(id)))
 			}
-			return model.Local{State: states[id-1], Crashed: crashed[id] != nil}
+			if s := c.silent[id]; s != nil {
+				c.lack(s.unknownState)
+			}
+			return model.Local{State: states[id-1], Crashed: crashed[id]}
 		},
 		Memory: func() any {
-			lack(c.unknownMemory)
+			c.lack(c.unknownMemory)
 			return w.memory
 		},
 		Network: func() []model.Message[any] {
 			if len(c.result.Outside) > 0 {
-				lack("it reads the network, and no trace shows the messages of stand-ins there")
+				c.lack("it reads the network, and no trace shows the messages of stand-ins there")
+			}
+			for _, id := range slices.Sorted(maps.Keys(c.silent)) {
+				if c.silent[id].hasSent {
+					c.lack(whenDead(id))
+				}
 			}
 			return c.inFlight(time, c.Sys.DistinctSender)
 		},
 		Cuts: func() []model.Cut {
-			lack("it reads partitions, which no trace shows")
+			c.lack("it reads partitions, which no trace shows")
 			return nil
 		},
 	}

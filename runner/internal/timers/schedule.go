@@ -26,7 +26,7 @@ type Schedule struct {
 
 	timers   []string             // the actions of kind Timer, except countdowns
 	due      map[string]time.Time // of the running timers
-	since    map[string]time.Time // when each of them became possible, or last expired
+	waits    map[string]wait      // of the running timers
 	awaited  map[string]string    // by timer: the last result of model.Action.Awaits
 	received bool                 // a message from another agent has arrived since the last review
 
@@ -39,6 +39,12 @@ type Schedule struct {
 	pause   time.Duration    // after the last step
 	until   time.Time        // the end of the pause
 	waiting bool             // a step waits for the end of the pause
+}
+
+// wait is the life of a timer since it became possible, or last expired.
+type wait struct {
+	since  time.Time
+	starts int
 }
 
 // ownStep is an own action in a state, identified by its digest.
@@ -55,7 +61,7 @@ func NewSchedule(node model.Node, d Durations, random rand.Source) *Schedule {
 	timers := slices.DeleteFunc(machine.Actions(model.Timer, node), func(name string) bool { return isCountdown(name, node) })
 	return &Schedule{
 		Durations: d, rng: rand.New(random),
-		timers: timers, since: map[string]time.Time{}, due: map[string]time.Time{}, awaited: map[string]string{},
+		timers: timers, waits: map[string]wait{}, due: map[string]time.Time{}, awaited: map[string]string{},
 		steps: machine.Actions(model.Step, node), mayStep: true, made: map[ownStep]bool{},
 	}
 }
@@ -89,15 +95,16 @@ func (s *Schedule) Review(possible func(action string) bool, awaits func(action 
 			delete(s.due, name)
 			continue
 		}
-		if !s.IsRunning(name) {
-			s.since[name] = time.Now()
-		}
 		restarts := s.received
 		if progress, ok := awaits(name); ok {
 			restarts = progress != s.awaited[name]
 			s.awaited[name] = progress
 		}
+		if !s.IsRunning(name) {
+			s.waits[name] = wait{since: time.Now()}
+		}
 		if !s.IsRunning(name) || restarts {
+			s.waits[name] = wait{s.waits[name].since, s.waits[name].starts + 1}
 			d := cmp.Or(s.Timers[name], s.Timer)
 			s.due[name] = time.Now().Add(d + time.Duration(s.rng.Int64N(int64(d))))
 		}
@@ -105,13 +112,19 @@ func (s *Schedule) Review(possible func(action string) bool, awaits func(action 
 	s.received = false
 }
 
-// starvedAfter is a number of durations. An undisturbed timer expires after at most two.
+// starvedAfter is a number of durations, and of starts. An undisturbed timer expires after at most two
+// durations, and one that a slow write has delayed has few starts.
 const starvedAfter = 10
 
 // IsStarved reports whether messages keep a timer from expiring, although a search assumes that it does.
 func (s *Schedule) IsStarved(a model.NodeAction) bool {
 	isAtRisk := a.Fair && a.Awaits == nil && !a.AwaitsSilence && s.IsRunning(a.Name)
-	return isAtRisk && s.due[a.Name].Sub(s.since[a.Name])/starvedAfter > cmp.Or(s.Timers[a.Name], s.Timer)
+	if !isAtRisk {
+		return false
+	}
+	w, duration := s.waits[a.Name], cmp.Or(s.Timers[a.Name], s.Timer)
+	isLong := s.due[a.Name].Sub(w.since)/starvedAfter > duration
+	return isLong && w.starts >= starvedAfter
 }
 
 // ShortestTimer returns the least duration of a timer, of any agent.
