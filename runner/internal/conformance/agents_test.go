@@ -7,7 +7,12 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-const agents = 3
+// Nodes run the first agents. Some systems also have a stand-in, to which only the caller sends.
+const (
+	agents           = 3
+	caller  model.ID = 1
+	standIn model.ID = agents + 1
+)
 
 // The countdown of each agent lasts so many ticks.
 const (
@@ -20,10 +25,14 @@ const expires = "expire"
 // randomSystem returns random agents on a random network, with random faults.
 func randomSystem(hasCountdowns bool) model.System {
 	sys := model.System{Name: "random", Network: pick(model.Bag, model.Set, model.Fifo, model.TCP), Lossy: oneIn(4), Budgets: map[model.Budget]int{}}
+	allowsPlayer := sys.Lossy || sys.Network == model.Set || sys.Network == model.TCP
+	isPlayed := oneIn(2)
+	isPlayed = isPlayed && allowsPlayer
 	for _, id := range model.IDs(agents) {
-		node := model.Of(durable{volatile{rand.Uint64(), hasCountdowns}})
+		agent := volatile{rand.Uint64(), hasCountdowns, isPlayed && id == caller}
+		node := model.Of(durable{agent})
 		if oneIn(8) {
-			node = model.Of(volatile{rand.Uint64(), hasCountdowns})
+			node = model.Of(agent)
 		}
 		sys.Agents = append(sys.Agents, node)
 		if node.Persists() && !oneIn(10) {
@@ -32,6 +41,9 @@ func randomSystem(hasCountdowns bool) model.System {
 		if !oneIn(5) {
 			sys.Wipe = append(sys.Wipe, id)
 		}
+	}
+	if isPlayed {
+		sys.Agents = append(sys.Agents, model.Named(role, model.Of(responder{})))
 	}
 	if sys.Lossy && oneIn(5) {
 		sys.Budgets[model.Drops] = 1
@@ -53,6 +65,7 @@ func pick[T any](values ...T) T { return values[rand.IntN(len(values))] }
 type volatile struct {
 	seed            uint64
 	startsCountdown bool
+	callsStandIn    bool
 }
 
 type state struct {
@@ -93,6 +106,9 @@ func (v volatile) react(s state, cause model.ID, event note) (state, []message) 
 	var sent []message
 	for count := rng.IntN(3); event.Hops > 0 && count > 0; count-- {
 		to := model.ID(1 + rng.IntN(agents))
+		if v.callsStandIn && rng.IntN(2) == 0 {
+			to = standIn
+		}
 		if cause != s.Self && rng.IntN(2) == 0 {
 			to = cause
 		}

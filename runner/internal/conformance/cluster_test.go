@@ -20,11 +20,13 @@ type cluster struct {
 	sys   model.System
 	sites [agents + 1]site // by ID
 
-	hasCountdowns bool
-	hasBroker     bool // it is the nodes' Transport, in place of HTTP
+	hasCountdowns   bool
+	hasBroker       bool // it is the nodes' Transport, in place of HTTP
+	player          player
+	hasKilledPlayer bool // a process that had the player has not stopped cleanly
 
-	reports []string          // the lines of the logs about unchecked faults
-	traces  map[string][]byte // by file name
+	reports []string // the lines of the logs about unchecked faults
+	traces  traces
 
 	restarts, wipes map[model.ID]int
 	hasLostQueues   bool // a process was killed while it can have had messages, or a disk was wiped
@@ -38,6 +40,7 @@ type site struct {
 	starts      int
 	incarnation int       // for the next start, after a wipe
 	isRunning   bool      // its last process has not stopped cleanly
+	isStopping  bool      // it has begun a clean stop
 	muteUntil   time.Time // until then, the connections break in place of each response
 	mailbox     mailbox
 }
@@ -60,6 +63,7 @@ const traceFolder = "trace"
 func (c *cluster) start(n *sim.Node) (*runner.Node, error) {
 	if c.sys.Agents == nil {
 		c.sys, c.hasBroker = randomSystem(c.hasCountdowns), oneIn(2)
+		c.player.isFaulty = oneIn(2)
 		if c.hasBroker { // a Transport gets no greetings, so a node can miss the restarts of a peer
 			delete(c.sys.Budgets, model.Restarts)
 		}
@@ -69,6 +73,7 @@ func (c *cluster) start(n *sim.Node) (*runner.Node, error) {
 	config := runner.Config{
 		System: c.sys, Self: id, Cluster: "random", Transport: broker{c},
 		Storage: &s.disk, Incarnation: s.incarnation, Trace: traceFolder, Timer: tick, Explore: explore,
+		Outside: c.outside(id),
 		Log: func(line string) {
 			fmt.Println(line)
 			if strings.Contains(line, explore) {
@@ -102,6 +107,9 @@ func (c *cluster) countStart(id model.ID) {
 	isKilledWithoutSeal := s.isRunning && !hasQuietSeal
 	c.hasLostQueues = c.hasLostQueues || isKilledWithoutSeal || s.incarnation > 0
 	c.hasLostNumbers = c.hasLostNumbers || s.incarnation > 0
+	if id == caller && s.isRunning && c.hasStandIn() {
+		c.hasKilledPlayer = true
+	}
 	switch {
 	case s.starts == 0:
 	case s.incarnation > 0 && s.disk.record == nil, !c.sys.Node(id).Persists():
@@ -111,10 +119,12 @@ func (c *cluster) countStart(id model.ID) {
 	}
 	s.starts++
 	s.isRunning = true
+	s.isStopping = false
 }
 
 // restart stops a node cleanly, and starts it again after a while.
 func (c *cluster) restart(n *sim.Node, node *runner.Node) error {
+	c.sites[n.ID].isStopping = true
 	node.Stop()
 	if err := node.Wait(); err != nil {
 		return err
@@ -144,12 +154,13 @@ func poke(node *runner.Node) {
 	_ = node.Input(ctx, "poke") // the trace shows whether it has happened
 }
 
-// settle waits until no node has made a step or has had a message to send for a while.
+// settle waits until no node has made a step or a call, or has had a message to send, for a while.
 func (c *cluster) settle(nodes *sim.Servers[*runner.Node]) error {
 	const while = 1500 * time.Millisecond
 	var steps [2]int
 	for i := range steps {
 		elapse(time.Duration(i) * while)
+		steps[i] = len(c.player.calls) // they are the steps of the stand-in
 		err := nodes.Each(func(n *sim.Node, node *runner.Node) error {
 			if len(c.sites[n.ID].mailbox.waiting) > 0 {
 				return errors.New("its mailbox has packets")
@@ -177,16 +188,34 @@ func (c *cluster) settle(nodes *sim.Servers[*runner.Node]) error {
 	return nil
 }
 
-// collectTraces reads the traces of the present node.
-func (c *cluster) collectTraces(*sim.Node, *runner.Node) error {
+// traces contains trace files by name.
+type traces map[string][]byte
+
+// collect reads the traces of the present node.
+func (t traces) collect(*sim.Node, *runner.Node) error {
 	files, err := os.ReadDir(traceFolder)
 	for _, f := range files {
-		c.traces[f.Name()], err = os.ReadFile(filepath.Join(traceFolder, f.Name()))
+		t[f.Name()], err = os.ReadFile(filepath.Join(traceFolder, f.Name()))
 		if err != nil {
 			return err
 		}
 	}
 	return err
+}
+
+// inFolder calls check with a temporary folder that contains the traces.
+func (t traces) inFolder(parent string, check func(dir string) error) error {
+	dir, err := os.MkdirTemp(parent, "")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	for name, text := range t {
+		if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
+			return err
+		}
+	}
+	return check(dir)
 }
 
 // mutedListener loses the responses of a node, which has accepted their packets.

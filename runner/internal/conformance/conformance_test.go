@@ -3,8 +3,6 @@ package conformance
 import (
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,12 +28,14 @@ func conform(t *testing.T, hasCountdowns bool) {
 	}
 	dir := t.TempDir()
 	sim.Check(t, options, func(w *sim.World) {
-		c := &cluster{hasCountdowns: hasCountdowns, traces: map[string][]byte{}, restarts: map[model.ID]int{}, wipes: map[model.ID]int{}}
+		c := &cluster{hasCountdowns: hasCountdowns, traces: traces{}, restarts: map[model.ID]int{}, wipes: map[model.ID]int{}}
 		nodes := sim.Start(w, agents, c.start)
 		c.addActions(w, nodes)
 		c.addEnding(w, nodes)
-		w.Finally("a run with only allowed faults reports nothing", c.checkReports)
-		w.Finally("the run is one of the model, with the flags of its reports", func() error { return c.checkTraces(dir) })
+		c.addPlayerGoals(w)
+		w.Finally("each message has at most one call, and a lost call is reported", func() error { return c.traces.inFolder(dir, c.checkCalls) })
+		w.Finally("a run with only allowed faults reports nothing", func() error { return c.traces.inFolder(dir, c.checkReports) })
+		w.Finally("the run is one of the model, with the flags of its reports", func() error { return c.traces.inFolder(dir, c.checkTraces) })
 	})
 }
 
@@ -83,16 +83,20 @@ func (c *cluster) addEnding(w *sim.World, nodes *sim.Servers[*runner.Node]) {
 		} else {
 			silent()
 		}
-		return nodes.Each(c.collectTraces)
+		return nodes.Each(c.traces.collect)
 	})
 }
 
 func describe(sys *model.System) string {
-	return fmt.Sprintf("the network %s, lossy: %t, restarts of %v, wipes of %v, limits %v", sys.Network, sys.Lossy, sys.Restart, sys.Wipe, sys.Budgets)
+	return fmt.Sprintf("%d agents, the network %s, lossy: %t, restarts of %v, wipes of %v, limits %v", len(sys.Agents), sys.Network, sys.Lossy, sys.Restart, sys.Wipe, sys.Budgets)
 }
 
 // checkReports returns an error for a report of a fault that has not happened, or that the system allows.
-func (c *cluster) checkReports() error {
+func (c *cluster) checkReports(dir string) error {
+	b, err := c.balance(dir)
+	if err != nil {
+		return err
+	}
 	exceeds := func(counts map[model.ID]int, allowed []model.ID, b model.Budget) bool {
 		total := 0
 		for _, id := range model.IDs(agents) {
@@ -104,12 +108,13 @@ func (c *cluster) checkReports() error {
 		limit, isLimited := c.sys.Budgets[b]
 		return isLimited && total > limit
 	}
-	_, hasLimitedDrops := c.sys.Budgets[model.Drops]
-	allowsLostQueues := c.sys.Network == model.TCP || c.sys.Lossy && !hasLimitedDrops
+	hasUncheckedQueues := c.hasLostQueues && c.sys.Network != model.TCP
+	hasUncheckedCalls := b.hasLoss() || c.hasKilledPlayer
+	hasUncheckedLoss := hasUncheckedQueues || hasUncheckedCalls
 	isUnchecked := map[string]bool{
 		"--restart": exceeds(c.restarts, c.sys.Restart, model.Restarts),
 		"--wipe":    exceeds(c.wipes, c.sys.Wipe, model.Wipes),
-		"--lossy":   c.hasLostQueues && !allowsLostQueues,
+		"--lossy":   hasUncheckedLoss && !c.allowsAnyLoss(),
 
 		"--max-duplicates": c.hasLostNumbers && c.hasBroker && c.sys.Network == model.Bag,
 		"--network":        c.hasLostNumbers && c.hasBroker && c.sys.Network == model.Fifo,
@@ -120,6 +125,11 @@ func (c *cluster) checkReports() error {
 		}
 	}
 	return nil
+}
+
+func (c *cluster) allowsAnyLoss() bool {
+	_, hasLimitedDrops := c.sys.Budgets[model.Drops]
+	return c.sys.Lossy && !hasLimitedDrops
 }
 
 func flagsOf(report string) []string {
@@ -158,19 +168,9 @@ func (c *cluster) reportedSystem() *model.System {
 }
 
 // checkTraces replays the traces with package stepper. Package validate must agree, and have nothing to note.
-func (c *cluster) checkTraces(parent string) error {
-	dir, err := os.MkdirTemp(parent, "")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	for name, text := range c.traces {
-		if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
-			return err
-		}
-	}
+func (c *cluster) checkTraces(dir string) error {
 	sys := c.reportedSystem()
-	if err := replay(sys, dir); err != nil {
+	if err := replay(sys, dir, c.player.calls); err != nil {
 		return fmt.Errorf("with %s: %w", describe(sys), err)
 	}
 	_, files, err := validate.Setting([]string{dir})

@@ -16,8 +16,8 @@ import (
 )
 
 // replay returns an error unless the model has a run with the durable steps of each agent, in their order, after which
-// it need not deliver any message.
-func replay(sys *model.System, dir string) error {
+// it need not deliver any message. The calls of the player are the steps of the stand-in.
+func replay(sys *model.System, dir string, calls []*playedCall) error {
 	s, err := stepper.New(sys, 0)
 	if err != nil {
 		return err
@@ -31,12 +31,20 @@ func replay(sys *model.System, dir string) error {
 	if err != nil {
 		return err
 	}
-	for i := range r.steps {
+	for i := range agents {
 		r.steps[i], err = durableSteps(files, model.ID(i+1))
 		if err != nil {
 			return err
 		}
-		for _, step := range r.steps[i] {
+		// The agents have begun in the start state of the model.
+		r.steps[i] = slices.DeleteFunc(r.steps[i], func(s tracelog.Step) bool { return s.Move == tracelog.Begin })
+	}
+	r.steps[standIn-1], err = stepsOfCalls(m, calls)
+	if err != nil {
+		return err
+	}
+	for _, steps := range r.steps {
+		for _, step := range steps {
 			if step.Message != nil {
 				r.received[fmt.Sprint(step.Agent, string(step.Message.Body))] = true
 			}
@@ -46,13 +54,13 @@ func replay(sys *model.System, dir string) error {
 	if err != nil {
 		return err
 	}
-	if !r.search(moment{State: start}, [agents]int{}, 0) {
+	if !r.search(moment{State: start}, [standIn]int{}, 0) {
 		return r.obstacle
 	}
 	return nil
 }
 
-// durableSteps returns the steps of an agent that were not rolled back, without its beginning.
+// durableSteps returns the steps of an agent that were not rolled back.
 func durableSteps(files []tracelog.File, id model.ID) ([]tracelog.Step, error) {
 	var steps []tracelog.Step
 	durable := map[int]int{} // the last seq of each incarnation
@@ -83,14 +91,33 @@ func durableSteps(files []tracelog.File, id model.ID) ([]tracelog.Step, error) {
 			steps = append(steps, *line.Step)
 		}
 	}
-	return slices.DeleteFunc(steps, func(s tracelog.Step) bool { return s.Seq > durable[s.Incarnation] || s.Move == tracelog.Begin }), nil
+	return slices.DeleteFunc(steps, func(s tracelog.Step) bool { return s.Seq > durable[s.Incarnation] }), nil
+}
+
+// stepsOfCalls returns a delivery for each call that has had its effect, and a drop for each other.
+func stepsOfCalls(m *machine.Machine, calls []*playedCall) (steps []tracelog.Step, err error) {
+	for i, c := range calls {
+		body, err := m.Body.Append(nil, c.Body)
+		if err != nil {
+			return nil, err
+		}
+		move := model.Drop
+		if c.hasEffect {
+			move = model.Deliver
+		}
+		steps = append(steps, tracelog.Step{
+			Point: tracelog.Point{Agent: c.To, Seq: i + 1}, Move: move.String(), At: c.began.UnixMicro(),
+			Message: &tracelog.Received{From: c.From, Body: body},
+		})
+	}
+	return steps, nil
 }
 
 // replayer searches for an order of the steps of all agents.
 type replayer struct {
 	*stepper.Stepper
 	machine  *machine.Machine
-	steps    [agents][]tracelog.Step
+	steps    [standIn][]tracelog.Step
 	received map[string]bool // by receiver and body
 	visited  map[string]bool
 
@@ -99,7 +126,7 @@ type replayer struct {
 }
 
 // search tries the next step of each agent, in the order of their clocks. made counts the steps of each agent so far.
-func (r *replayer) search(st moment, made [agents]int, depth int) bool {
+func (r *replayer) search(st moment, made [standIn]int, depth int) bool {
 	key := fmt.Sprint(made, st.ticks, st.Envelopes())
 	if r.visited[key] {
 		return false
@@ -176,12 +203,19 @@ func (r *replayer) bringForward(st stepper.State, to model.ID, m *tracelog.Recei
 		case r.System().Network.Ordered():
 			drops, err := r.Make(st, model.Drop, to, &e)
 			if len(drops) == 0 {
-				return st, nil, cmp.Or(err, fmt.Errorf("the message %+v is not the next in its queue", *m.Ref))
+				return st, nil, cmp.Or(err, fmt.Errorf("%s is not the next in its queue", r.describe(m)))
 			}
 			st = drops[0].Next
 		}
 	}
-	return st, nil, fmt.Errorf("the message %+v is not on the network", *m.Ref)
+	return st, nil, fmt.Errorf("%s is not on the network", r.describe(m))
+}
+
+func (r *replayer) describe(m *tracelog.Received) string {
+	if m.Ref == nil { // it is from or to the stand-in
+		return fmt.Sprintf("the message %+v of agent %d", r.machine.Body.MustDecode(string(m.Body)), m.From)
+	}
+	return fmt.Sprintf("the message %+v", *m.Ref)
 }
 
 // checkEnd returns an error if a message remains that every fair run delivers. A set keeps the messages that it has delivered.
