@@ -54,6 +54,10 @@ func (n *Node) logAssumptions() {
 	if sys.Network == model.Set && !sys.Lossy && slices.ContainsFunc(sys.Properties, needsProgress) {
 		n.log.Logf(slog.LevelWarn, "a set repeats every message for ever, but a node sends it once: check liveness and AtEnd properties with --lossy, or on a bag")
 	}
+	canRestart := len(sys.Restart)+len(sys.Wipe) > 0
+	if sys.Network == model.TCP && n.tick > 0 && canRestart {
+		n.log.Logf(slog.LevelWarn, "on tcp, a restart loses all messages at once, but a real peer takes them until it hears of the restart, and countdowns can tell the difference: also check the system with --network fifo --lossy")
+	}
 	if sys.TimersLast {
 		n.log.Logf(slog.LevelWarn, "the system has TimersLast, but real timers do not wait for messages: also check its safety without that")
 	}

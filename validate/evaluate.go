@@ -77,6 +77,10 @@ func (c *propertyChecker) judge(p model.Property, t transition) answer {
 	if timed.unknown != "" || !timed.decides(p) {
 		return timed
 	}
+	if c.hasReadMemory && c.memoryDoubt != "" { // the memory can keep this failure for ever
+		c.unknownMemory = c.memoryDoubt
+		return answer{unknown: c.memoryDoubt}
+	}
 	traced := c.answer(p, t.before.traced, t.after.traced)
 	switch {
 	case p.Kind == model.KindStep && t.undone != "":
@@ -112,7 +116,7 @@ func (c *propertyChecker) whyWorldsDiffer() string {
 }
 
 func (c *propertyChecker) answer(p model.Property, before, after model.View) (a answer) {
-	c.unknown = ""
+	c.unknown, c.hasReadMemory = "", false
 	a.applies, a.failure, a.err = c.prober.Evaluate(p.Name, before, after, func(before, after model.View) (bool, error, error) {
 		return stepper.Evaluate(p, before, after, machine.Limit)
 	})

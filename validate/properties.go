@@ -36,8 +36,10 @@ type propertyChecker struct {
 	steps  []trace.Step // the moves since all agents began
 	noPath string       // why they are not a path of the model; empty if they are
 
+	hasReadMemory bool   // the present evaluation has read the observer
 	unknown       string // why the traces do not show what the present evaluation has read; empty if they do
 	unknownMemory string // why they do not show the observer's memory; empty if they do
+	memoryDoubt   string // why the timed world's memory can record a false failure; empty if it cannot
 }
 
 func newPropertyChecker(m *machine.Machine, n *network, r *Report) *propertyChecker {
@@ -82,6 +84,7 @@ func (c *propertyChecker) step(r *record, after []byte, choice string) {
 	if c.result.NotJudged == "" && c.result.Violation == nil {
 		t.after = c.views(c.network.clock)
 		c.evaluate(t)
+		c.reviewDoubt()
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
@@ -109,8 +110,18 @@ func (c *propertyChecker) endSilence(id model.ID) (undone string) {
 	if s.unknownState == "" && !s.hasChangedDisk() {
 		return ""
 	}
-	c.forgetMemory(id, whenDead(id))
+	if c.isObserved(id) {
+		c.memoryDoubt = cmp.Or(c.memoryDoubt, whenDead(id))
+	}
 	return whenDead(id)
+}
+
+// reviewDoubt ends the doubt about the observer once it has the same memory in both worlds. The
+// expiries that have not happened have then left no mark.
+func (c *propertyChecker) reviewDoubt() {
+	if c.memoryDoubt != "" && reflect.DeepEqual(c.timed.memory, c.traced.memory) {
+		c.memoryDoubt = ""
+	}
 }
 
 // hasChangedDisk reports whether a restart would find another state after the expiries.

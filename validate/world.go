@@ -112,6 +112,7 @@ func (c *propertyChecker) view(w world, time int, crashed model.IDSet) stepper.V
 			return model.Local{State: states[id-1], Crashed: crashed[id]}
 		},
 		Memory: func() any {
+			c.hasReadMemory = true
 			c.lack(c.unknownMemory)
 			return w.memory
 		},

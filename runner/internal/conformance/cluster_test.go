@@ -25,8 +25,9 @@ type cluster struct {
 	player          player
 	hasKilledPlayer bool // a process that had the player has not stopped cleanly
 
-	reports []string // the lines of the logs about unchecked faults
-	traces  traces
+	reports     []string // the lines of the logs about unchecked faults
+	advisesFifo bool     // a log says that countdowns can tell real nodes from the model of tcp
+	traces      traces
 
 	restarts, wipes map[model.ID]int
 	hasLostQueues   bool // a process was killed while it can have had messages, or a disk was wiped
@@ -78,6 +79,10 @@ func (c *cluster) start(n *sim.Node) (*runner.Node, error) {
 			fmt.Println(line)
 			if strings.Contains(line, explore) {
 				c.reports = append(c.reports, line)
+			}
+			// The advice is needless if no countdown ever starts, so those runs must conform to tcp.
+			if c.hasCountdowns && strings.Contains(line, "check the system with --network fifo --lossy") {
+				c.advisesFifo = true
 			}
 		},
 	}

@@ -149,6 +149,11 @@ func (c *cluster) reportedSystem() *model.System {
 		}
 		return ids
 	}
+	if c.advisesFifo {
+		sys.Network, sys.Lossy = model.Fifo, true
+		delete(sys.Budgets, model.Drops)
+		delete(sys.Budgets, model.Disconnects)
+	}
 	for _, report := range c.reports {
 		switch flags := flagsOf(report); flags[0] {
 		case "--restart":
