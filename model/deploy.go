@@ -44,8 +44,8 @@ func (a *Algorithm) boundsOf(c Config, given map[string]int) *testBounds {
 }
 
 // TestBounds is only for caulk's engine.
-// It returns the config of the system without the parameters in Algorithm.Deployed, and those of them
-// that were left at their defaults, such as "terms=2". The results must not be modified.
+// It returns the config of the system without the parameters in Algorithm.Deployed, and those of
+// them that were left at their defaults, such as "terms=2". The results must not be modified.
 func (s *System) TestBounds() (search Config, left []string) {
 	if s.bounds == nil {
 		return Config{Agents: len(s.Agents), Params: s.Params}, nil

@@ -141,9 +141,9 @@ type Action[S, M any] struct {
 	// agent starts it again. It must be a pure function. A search does not call it.
 	Awaits func(s S) string
 
-	// AwaitsSilence says that messages are meant to postpone a Timer for ever, as heartbeats do with
-	// an election. Otherwise a node warns if they keep postponing a Fair timer that has no Awaits. A
-	// search does not read it.
+	// AwaitsSilence says that messages are meant to postpone a Timer for ever, as heartbeats do
+	// with an election. Otherwise a node warns if they keep postponing a Fair timer that has no
+	// Awaits. A search does not read it.
 	AwaitsSilence bool
 
 	expiry *expiry // nil unless the action comes from Expiry

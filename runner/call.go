@@ -31,7 +31,8 @@ var (
 )
 
 // Call sends the agent a message from a new client, and returns the first message that the agent
-// sends to this client, in any later step. It returns after everything that the reply depends on is durable.
+// sends to this client, in any later step. It returns after everything that the reply depends on is
+// durable.
 //
 // The request must have the algorithm's type of messages, or Call panics; the reply has the same
 // type. The client ID belongs to no agent, and is never reused.

@@ -19,8 +19,8 @@ func newClientPort(n *Node) *port.Port {
 	return p
 }
 
-// Monitor returns a handler for GET /metrics, /healthz and /readyz, for a server of the program. They
-// are as on the port [Config].Clients, but the handler checks no access.
+// Monitor returns a handler for GET /metrics, /healthz and /readyz, for a server of the program.
+// They are as on the port [Config].Clients, but the handler checks no access.
 func (n *Node) Monitor() http.Handler { return n.api.MonitorRoutes() }
 
 func newClientAPI(n *Node) *clientapi.API {

@@ -12,28 +12,29 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/link"
 )
 
-// A Player does in reality what a stand-in does in a search: see [Config].Outside. The zero Player is
-// for stand-ins that get no messages in reality, such as clients whose place [Node.Call] takes.
+// A Player does in reality what a stand-in does in a search: see [Config].Outside. The zero Player
+// is for stand-ins that get no messages in reality, such as clients whose place [Node.Call] takes.
 type Player struct {
 	body   reflect.Type
 	atOnce int
 	play   func(context.Context, model.Message[any]) ([]any, error)
 }
 
-// Play returns a Player that calls f at most once for each message of the node's agent to a stand-in,
-// after the step that has sent it is durable. The agent receives the results as messages from the
-// stand-in. They reset no timer. The stand-in must be able to give the same answers, and must do
-// nothing but answer the sender.
+// Play returns a Player that calls f at most once for each message of the node's agent to a
+// stand-in, after the step that has sent it is durable. The agent receives the results as messages
+// from the stand-in. They reset no timer. The stand-in must be able to give the same answers, and
+// must do nothing but answer the sender.
 //
-// An error means that the message or its answer is lost: the agent gets nothing, and the node logs and
-// counts the error. So the agent must repeat what matters. A panic is not recovered.
+// An error means that the message or its answer is lost: the agent gets nothing, and the node logs
+// and counts the error. So the agent must repeat what matters. A panic is not recovered.
 //
-// Up to atOnce calls run at a time for each stand-in; on fifo and tcp, that must be 1. The agent never
-// waits for them: if more than 4,096 messages or 16 MiB wait, the oldest are dropped. When the node
-// ends, ctx is cancelled, and the waiting messages and results are lost. [Node.Wait] waits for f.
+// Up to atOnce calls run at a time for each stand-in; on fifo and tcp, that must be 1. The agent
+// never waits for them: if more than 4,096 messages or 16 MiB wait, the oldest are dropped. When
+// the node ends, ctx is cancelled, and the waiting messages and results are lost. [Node.Wait] waits
+// for f.
 //
-// The system must be lossy, or use the network set or tcp. Unless it allows any number of losses, the
-// node reports each failed, dropped or cancelled call as a fault that was not checked.
+// The system must be lossy, or use the network set or tcp. Unless it allows any number of losses,
+// the node reports each failed, dropped or cancelled call as a fault that was not checked.
 func Play[M any](atOnce int, f func(ctx context.Context, m model.Message[M]) ([]M, error)) Player {
 	play := func(ctx context.Context, m model.Message[any]) (bodies []any, err error) {
 		body, _ := m.Body.(M) // it can be a nil interface

@@ -240,7 +240,8 @@ func TestAPropertyOfAStandInIsNotJudged(t *testing.T) {
 	}
 }
 
-// BenchmarkCall measures a request alone, with a played call, and with waiters that it does not wake.
+// BenchmarkCall measures a request alone, with a played call, and with waiters that it does not
+// wake.
 func BenchmarkCall(b *testing.B) {
 	for _, c := range []struct {
 		name     string

@@ -119,7 +119,8 @@ func (p *pair) withCounted(id model.ID) *counted {
 	return disk
 }
 
-// The numbers of packets share the write of a state, and otherwise need one only if duplicates matter.
+// The numbers of packets share the write of a state, and otherwise need one only if duplicates
+// matter.
 func TestTheWritesForAMessage(t *testing.T) {
 	for network, withoutChange := range map[model.Network]int64{model.Bag: 1, model.Fifo: 1, model.Set: 0, model.TCP: 0} {
 		inPair(t, network, model.Of(durableCourier{}), func(p *pair) {

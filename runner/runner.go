@@ -48,9 +48,9 @@ type Config struct {
 	System model.System
 	Self   model.ID
 
-	// Outside contains the roles (see model.Named) of the agents that only stand in for the world, such
-	// as a webhook or the clients, with their players. They must be the last agents. No node runs them,
-	// and they are no peers.
+	// Outside contains the roles (see model.Named) of the agents that only stand in for the world,
+	// such as a webhook or the clients, with their players. They must be the last agents. No node
+	// runs them, and they are no peers.
 	Outside map[string]Player
 
 	// Cluster is the name of the cluster; empty: none. It has up to 60 ASCII letters, digits, dots,
@@ -99,8 +99,8 @@ type Config struct {
 	Incarnation int
 
 	// Explore is the command line that checks System. If a fault happens that System does not allow, the log and
-	// the status show it, with the flags for this fault. Empty: "explore", with the flags of the whole system,
-	// except for the parameters in model.Algorithm.Deployed.
+	// the status show it, with the flags for this fault. Empty: "explore", with the flags of the
+	// whole system, except for the parameters in model.Algorithm.Deployed.
 	Explore string
 
 	// Trace is the folder for the trace; empty: none.

@@ -9,8 +9,8 @@ import (
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
-// Typed gives a program access to an agent with states of type S, and messages of type M. Its methods
-// are safe for concurrent use, and return the errors of requests, such as [ErrStopped].
+// Typed gives a program access to an agent with states of type S, and messages of type M. Its
+// methods are safe for concurrent use, and return the errors of requests, such as [ErrStopped].
 type Typed[S, M any] struct{ n *Node }
 
 // As returns the agent of a node with its types. Like a type assertion, it panics if it has others.
@@ -33,9 +33,11 @@ func (t Typed[S, M]) Call(ctx context.Context, request M) (M, error) {
 func (t Typed[S, M]) Send(ctx context.Context, message M) error { return t.n.Send(ctx, message) }
 
 // State returns a copy of a committed state that the agent has had during the call. The countdowns
-// that were due before the call have expired in it. But a lease in it can be over when State returns.
+// that were due before the call have expired in it. But a lease in it can be over when State
+// returns.
 //
-// The entries of a model.Map are not copied, so that a large state costs little. Do not modify them.
+// The entries of a model.Map are not copied, so that a large state costs little. Do not modify
+// them.
 func (t Typed[S, M]) State(ctx context.Context) (S, error) {
 	return t.Await(ctx, func(S) bool { return true })
 }
@@ -44,8 +46,8 @@ func (t Typed[S, M]) State(ctx context.Context) (S, error) {
 // commit. Several steps can share a commit, so Await can miss a state that does not last. An event
 // that must not be missed is a message to a stand-in: see [Play].
 //
-// The agent waits for the condition, which must be quick, and must neither modify nor keep the state.
-// If it panics, Await returns that as an error.
+// The agent waits for the condition, which must be quick, and must neither modify nor keep the
+// state. If it panics, Await returns that as an error.
 func (t Typed[S, M]) Await(ctx context.Context, condition func(s S) bool) (S, error) {
 	v, err := t.n.await(ctx, func(state any) bool {
 		s, _ := state.(S) // it can be a nil interface

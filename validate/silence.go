@@ -22,8 +22,8 @@ import (
 //   - In the traced world, the node makes no further step. It counts as crashed when the countdowns
 //     of its last step are all due.
 //
-// A property is violated if it fails in both. If it fails only in the timed world, it is not judged.
-// The same goes for a Sometimes that is reached.
+// A property is violated if it fails in both. If it fails only in the timed world, it is not
+// judged. The same goes for a Sometimes that is reached.
 
 // silence is what a node may have done since its last durable step.
 type silence struct {
@@ -99,8 +99,8 @@ func (c *propertyChecker) forgetMemory(id model.ID, reason string) {
 	}
 }
 
-// endSilence precedes a step of an agent. If the step shows that the expiries have not happened, and
-// the timed world thus leaves the model, endSilence returns the reason for not judging it.
+// endSilence precedes a step of an agent. If the step shows that the expiries have not happened,
+// and the timed world thus leaves the model, endSilence returns the reason for not judging it.
 func (c *propertyChecker) endSilence(id model.ID) (undone string) {
 	s := c.silent[id]
 	delete(c.silent, id)

@@ -11,8 +11,8 @@ import (
 )
 
 // In the model, a countdown expires on time. A real node can be paused or dead then. A paused node
-// makes the expiry its next step, so that step gets the time at which it was due. A silent node, whose
-// incarnation has no further durable step, gets expiries that no trace has: see silence.go.
+// makes the expiry its next step, so that step gets the time at which it was due. A silent node,
+// whose incarnation has no further durable step, gets expiries that no trace has: see silence.go.
 
 // timeline is the time of one agent, in microseconds of a clock that all agents share.
 type timeline struct {
@@ -130,7 +130,7 @@ func (c *checker) noteClocks() {
 		t := c.cursors[id].timeline
 		isOfLeases := t.last != nil && t.last.tick > 0
 		if c.result.Violation != nil && isOfLeases && t.lag > 0 {
-			c.note(clockNote, fmt.Sprintf("the clock of agent %d is behind another by at least %s, so a countdown can seem to overlap with a step that it has not: synchronize the clocks",
+			c.note(clockNote, fmt.Sprintf("the clock of agent %d is behind another by at least %s, so a lease can seem to last longer than it has: synchronize the clocks",
 				id, time.Duration(t.lag)*time.Microsecond))
 		}
 	}

@@ -74,7 +74,8 @@ func (d desk) Actions() []model.Action[Desk, Msg] {
 	}
 }
 
-// offer asks the workers in turn, until the page is published. It is the only retry of the protocol.
+// offer asks the workers in turn, until the page is published. It is the only retry of the
+// protocol.
 func (d desk) offer(s Desk) (Desk, []envelope, bool) {
 	if s.Published == s.Page.Version || s.Lease.Running() || s.Token == d.lastToken {
 		return s, nil, false

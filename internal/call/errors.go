@@ -57,8 +57,8 @@ const longState = 120
 
 const inFull = "; in full: "
 
-// CauseFirst returns the full text of an error. If the state in it is long, the first line of a brief
-// form comes first. The full text stays whole, because tests match its phrases.
+// CauseFirst returns the full text of an error. If the state in it is long, the first line of a
+// brief form comes first. The full text stays whole, because tests match its phrases.
 func CauseFirst(brief, full, state string) string {
 	if len(state) < longState {
 		return full

@@ -97,17 +97,17 @@ type sending struct {
 	content string // only with the grain byContent
 }
 
-// quota names the sendings that share mostOrderTests. An agent whose types have a map is more likely
-// to range over one, so the others must not use up its tests.
+// quota names the sendings that share mostOrderTests. An agent whose types have a map is more
+// likely to range over one, so the others must not use up its tests.
 type quota struct {
 	grain  grain
 	hasMap bool
 }
 
 // grain says how a sending tells the branches of a handler apart. The order in a queue can change a
-// verdict, and not only a path. So such sendings have tests of their own, which no broadcast can use
-// up. Sizes confuse some branches, and the many contents of one branch can use up all tests, so they
-// are tested by both.
+// verdict, and not only a path. So such sendings have tests of their own, which no broadcast can
+// use up. Sizes confuse some branches, and the many contents of one branch can use up all tests, so
+// they are tested by both.
 type grain int
 
 const (

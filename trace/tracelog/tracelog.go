@@ -82,8 +82,8 @@ type Head struct {
 	// Local names the parameters in which the traces of one run can differ: see model.Param.
 	Local []string `json:"local,omitempty"`
 
-	// Outside lists the agents that only stand in for the world: see runner.Config.Outside. They have
-	// no traces, and their messages no references.
+	// Outside lists the agents that only stand in for the world: see runner.Config.Outside. They
+	// have no traces, and their messages no references.
 	Outside []model.ID `json:"outside,omitempty"`
 
 	// File is the number of this file among the agent's, and Before is the size of the

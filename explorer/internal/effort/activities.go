@@ -24,8 +24,8 @@ func OverApproximations(sys *model.System) (all []*model.System) {
 }
 
 // PathsTo searches a system for at most some work, and returns a path to each goal that it reaches.
-// A goal is reached by a move with an activity for which it returns true. As for a proof, the search
-// is symbolic where it can be, and otherwise breadth first.
+// A goal is reached by a move with an activity for which it returns true. As for a proof, the
+// search is symbolic where it can be, and otherwise breadth first.
 func (t *Turn) PathsTo(sys *model.System, goals []func(search.Activity) bool, work search.Work) (paths []hunt.Script, err error) {
 	var r symbolic.Result
 	s, err := t.Search(Task{System: sys, Work: work, Explore: func(s *search.Search) (err error) {
@@ -96,8 +96,8 @@ func reachedBy(s *search.Search, goals []func(search.Activity) bool) []func(sear
 	return slices.DeleteFunc(slices.Clone(goals), func(isGoal func(search.Activity) bool) bool { return !slices.ContainsFunc(seen, isGoal) })
 }
 
-// storedPathTo returns a shortest path through the stored states of a search whose last move meets a
-// goal. The order within a level is not defined, so it takes the smallest state with such a move.
+// storedPathTo returns a shortest path through the stored states of a search whose last move meets
+// a goal. The order within a level is not defined, so it takes the smallest state with such a move.
 func storedPathTo(s *search.Search, isMet func(global.Move) bool) (path global.Path, isFound bool) {
 	var before global.State
 	var last global.Move

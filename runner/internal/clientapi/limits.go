@@ -14,8 +14,8 @@ import (
 const (
 	maxUnanswered = 300 // requests of clients; the other connections remain for a supervisor
 
-	// maxUnansweredBytes is a fraction of port.MaxPacket, because an agent can put the requests of several
-	// nodes into one message.
+	// maxUnansweredBytes is a fraction of port.MaxPacket, because an agent can put the requests of
+	// several nodes into one message.
 	maxUnansweredBytes = 2 << 20
 
 	// maxReadingBytes limits the answers that are being prepared. With more, all would be late, and delay small puts.
@@ -88,7 +88,8 @@ func newAllowance(limit int64) *allowance {
 	return &allowance{limit: limit, turn: make(port.Slots, 1), left: make(chan struct{}, 1)}
 }
 
-// reserve waits for room, at most for port.AnswerTimeout, and reports whether it has got it. A size above the limit needs all room.
+// reserve waits for room, at most for port.AnswerTimeout, and reports whether it has got it. A size
+// above the limit needs all room.
 func (a *allowance) reserve(size int64) bool {
 	if size <= SmallRequest {
 		return true

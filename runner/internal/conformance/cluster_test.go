@@ -80,7 +80,8 @@ func (c *cluster) start(n *sim.Node) (*runner.Node, error) {
 			if strings.Contains(line, explore) {
 				c.reports = append(c.reports, line)
 			}
-			// The advice is needless if no countdown ever starts, so those runs must conform to tcp.
+			// The advice is needless if no countdown ever starts, so those runs must conform to
+			// tcp.
 			if c.hasCountdowns && strings.Contains(line, "check the system with --network fifo --lossy") {
 				c.advisesFifo = true
 			}

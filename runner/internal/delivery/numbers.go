@@ -4,8 +4,9 @@
 package delivery
 
 // A link sends one packet at a time, and repeats it under the same number until the transport
-// accepts it. The receiver ignores each packet that is not later than the last that it has had. So no
-// message counts twice, whatever the transport does or says, while the receiver knows its numbers.
+// accepts it. The receiver ignores each packet that is not later than the last that it has had. So
+// no message counts twice, whatever the transport does or says, while the receiver knows its
+// numbers.
 //
 // A receiver that has lost them is uncertain. It must then believe the errors of the transport: it
 // drops a packet if an attempt can have reached an earlier run, and takes it if none has.
@@ -63,8 +64,8 @@ type Run struct {
 	// return any error. HTTP does neither.
 	HasOwnTransport bool
 
-	// DeliversOnce is true on a bag and on fifo. A set may repeat messages, and on tcp no message to
-	// an earlier run counts.
+	// DeliversOnce is true on a bag and on fifo. A set may repeat messages, and on tcp no message
+	// to an earlier run counts.
 	DeliversOnce bool
 }
 
@@ -105,8 +106,8 @@ func (r Receiver) Receive(p Packet, run Run) (next Receiver, fate Fate, hasGap b
 	}
 	// A number can fall after a restart with a lagging clock. The roster keeps out the earlier run.
 	isNew := p.Number > r.Number || p.Incarnation > next.TopIncarnation
-	// The missing packets can have reached an earlier run, unless this run has had one that is younger
-	// than itself.
+	// The missing packets can have reached an earlier run, unless this run has had one that is
+	// younger than itself.
 	mayHaveHadGap := r.IsUncertain && r.Number < run.Began
 	hasGap = p.Previous > r.Number && !mayHaveHadGap
 	isOlderThanRun := run.HasOwnTransport && !p.IsBare && max(p.Number, p.RetriedAt) < run.Began

@@ -16,8 +16,8 @@ type Event struct {
 	Step   tracelog.Step // has no move if it is a request for the status
 	origin origin
 
-	// Done is called by the loop when the step is durable, or with ErrDisabled or ErrBusy. It is nil for
-	// messages of agents that nodes run, which alone reset timers.
+	// Done is called by the loop when the step is durable, or with ErrDisabled or ErrBusy. It is
+	// nil for messages of agents that nodes run, which alone reset timers.
 	Done func(err error)
 
 	// After latest, a request is refused with ErrBusy, because its answer would come too late. Zero means never.
@@ -129,7 +129,8 @@ func (b *Inbox) Forget() {
 	b.seal = b.seal.Arrive() // a stored seal has the former numbers, so it must go
 }
 
-// Request adds a client's request. It returns false if the queue is full, or too slow for the request.
+// Request adds a client's request. It returns false if the queue is full, or too slow for the
+// request.
 func (b *Inbox) Request(e Event) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -305,7 +305,8 @@ func (l *link) isSending() bool {
 	return (l.pending != nil || len(l.waiting)+len(l.answers.waiting) > 0) && !l.failing
 }
 
-// claimsUndelivered reports whether an error of Transport.Send says that the packet has not arrived.
+// claimsUndelivered reports whether an error of Transport.Send says that the packet has not
+// arrived.
 func (n *Net) claimsUndelivered(err error) bool {
 	failure, isOfNetwork := errors.AsType[*net.OpError](err)
 	failsToConnect := isOfNetwork && failure.Op == "dial"

@@ -96,7 +96,8 @@ func (n *Net) identity(agent model.ID) wire.Identity {
 	return wire.PacketIdentity(n.c.Machine, n.c.Members, n.c.Cluster, agent)
 }
 
-// Run sends packets and calls players until Killed is done. When it returns, the queues no longer change.
+// Run sends packets and calls players until Killed is done. When it returns, the queues no longer
+// change.
 func (n *Net) Run() {
 	var sending sync.WaitGroup
 	for _, l := range n.links {
@@ -198,7 +199,8 @@ func (n *Net) Status(peer model.ID) Status {
 	return Status{peer, l.connected, l.unsent(), l.dropped}
 }
 
-// AwaitGreetings lets the peers that run say whether this node has lost data, before it answers anybody.
+// AwaitGreetings lets the peers that run say whether this node has lost data, before it answers
+// anybody.
 func (n *Net) AwaitGreetings() {
 	ctx, cancel := context.WithTimeout(n.c.Stopping, greetTime)
 	defer cancel()

@@ -108,7 +108,8 @@ func (n *Net) drop(count int, from model.ID, why string) {
 	}
 }
 
-// readMessages divides those of a packet into the messages to the agent, and the answers to clients.
+// readMessages divides those of a packet into the messages to the agent, and the answers to
+// clients.
 func (n *Net) readMessages(h wire.Head, messages []wire.Message) (received []Event, answers []wire.Message, err error) {
 	for _, m := range messages {
 		if _, err := n.c.Machine.Codecs.Body.Decode(m.Body); err != nil {

@@ -76,7 +76,8 @@ func (n *Net) SealsAtStop() bool {
 	return n.keepsQueues() || recordsCalls
 }
 
-// sealsWhenQuiet reports whether it also does so while it runs. A call can be under way at any time.
+// sealsWhenQuiet reports whether it also does so while it runs. A call can be under way at any
+// time.
 func (n *Net) sealsWhenQuiet() bool {
 	return n.keepsQueues() && n.run().SealsWhenQuiet() && !n.HasPlayers() && !unchecked.AllowsLoss(n.c.System)
 }

@@ -27,7 +27,8 @@ const (
 
 func faultOf(b model.Budget) Fault { return Fault(b.String()) }
 
-// Faults returns the faults in the order of the status. No node has disconnects, but their metric was released.
+// Faults returns the faults in the order of the status. No node has disconnects, but their metric
+// was released.
 func Faults() (faults []Fault) {
 	for _, b := range []model.Budget{model.Wipes, model.Restarts, model.Drops, model.Duplicates, model.Disconnects, model.Timeouts} {
 		faults = append(faults, faultOf(b))
@@ -115,7 +116,8 @@ func (r *Reports) AddFault(b model.Budget, what string) {
 	r.Exceed(b, fmt.Sprintf("agent %d %s", r.Self, what), fmt.Sprintf("--%s %s --max-%s %d", flag, list, b, max(1, r.Count(b))))
 }
 
-// CheckLimit reports whether the wipes or restarts of all agents are within the limit of the system.
+// CheckLimit reports whether the wipes or restarts of all agents are within the limit of the
+// system.
 func (r *Reports) CheckLimit(b model.Budget) (isAllowed bool) {
 	limit, isLimited := r.System.Budgets[b]
 	_, allowed := allowedTo(r.System, b)
@@ -151,15 +153,16 @@ func (r *Reports) CheckStart(move string) {
 	}
 }
 
-// CheckLoss reports a loss of messages between agents, unless the system allows it. A disconnect would not cover it,
-// because that loses all messages in both directions.
+// CheckLoss reports a loss of messages between agents, unless the system allows it. A disconnect
+// would not cover it, because that loses all messages in both directions.
 func (r *Reports) CheckLoss(what string) {
 	if sys := r.System; !unchecked.AllowsLoss(sys) {
 		r.Exceed(model.Drops, what, unchecked.LossFlags(sys))
 	}
 }
 
-// LogDrop logs the first drop of messages from or to a peer for each reason. The caller counts them.
+// LogDrop logs the first drop of messages from or to a peer for each reason. The caller counts
+// them.
 func (r *Reports) LogDrop(format string, peer model.ID) {
 	r.Log.With("peer", peer).PrintOnce(nodelog.ThisNode, format, peer)
 	r.CheckLoss("messages were lost")

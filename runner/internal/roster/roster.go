@@ -114,8 +114,8 @@ func (r *Roster) IsOld(peer model.ID) bool {
 	return r.contacts[peer-1].isOld
 }
 
-// Count returns the number of wipes or restarts of all agents, as far as this node knows. The starts of an agent
-// before its last loss of data are missing.
+// Count returns the number of wipes or restarts of all agents, as far as this node knows. The
+// starts of an agent before its last loss of data are missing.
 func (r *Roster) Count(fault model.Budget) (count int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -134,7 +134,8 @@ func (r *Roster) Count(fault model.Budget) (count int) {
 	return count
 }
 
-// Propose sets the stamp of this node and its refusal for the next write. The stamp takes effect with saved.
+// Propose sets the stamp of this node and its refusal for the next write. The stamp takes effect
+// with saved.
 func (r *Roster) Propose(own, refusal stamp) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -160,7 +161,8 @@ func (r *Roster) Tell(peer model.ID) []byte {
 	return wire.AppendStamps(nil, r.stamps[r.self-1], r.stamps[peer-1])
 }
 
-// Hear takes what tell has returned in a peer, or nothing. isNews is true if the peer has begun a run, or a dispute.
+// Hear takes what tell has returned in a peer, or nothing. isNews is true if the peer has begun a
+// run, or a dispute.
 func (r *Roster) Hear(peer model.ID, text []byte) (d continuity.Decision, isNews bool) {
 	packet := wire.Decoder{Rest: text}
 	stamps := packet.Stamps(2)
@@ -208,8 +210,8 @@ func (r *Roster) accuse(a Accusation) {
 	}
 }
 
-// TakeAccusation decides the accusation again, because the node can have written since it arrived. A stored refusal comes
-// first, because the peers may no longer see that loss.
+// TakeAccusation decides the accusation again, because the node can have written since it arrived.
+// A stored refusal comes first, because the peers may no longer see that loss.
 func (r *Roster) TakeAccusation(isUnseen bool) Accusation {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -228,8 +230,8 @@ func (r *Roster) TakeAccusation(isUnseen bool) Accusation {
 	return a
 }
 
-// Encode returns the roster for a storage: a checksum, the agent, the number of agents, the refusal,
-// the stamps, and what package link stores.
+// Encode returns the roster for a storage: a checksum, the agent, the number of agents, the
+// refusal, the stamps, and what package link stores.
 func (r *Roster) Encode(links []byte) []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -239,7 +241,8 @@ func (r *Roster) Encode(links []byte) []byte {
 	return wire.WithChecksum(wire.AppendNumbers(nil, int(r.self), len(r.stamps)), wire.AppendStamps(nil, stamps...), links)
 }
 
-// Load is the inverse of encode. It ignores the roster of data that migrates to another ID or number of agents.
+// Load is the inverse of encode. It ignores the roster of data that migrates to another ID or
+// number of agents.
 func (r *Roster) Load(text []byte) (links []byte, err error) {
 	rest, err := wire.CutChecksum(text)
 	d := wire.Decoder{Rest: rest}

@@ -241,8 +241,9 @@ func (b *boltFile) create(record []byte, replaced os.FileInfo) (err error) {
 	return os.Rename(unfinished, b.name)
 }
 
-// SetAside copies the File, before the node replaces its state. It returns the name of the copy, which has the first free
-// number from the given one: after a restore of the cluster, the numbers repeat.
+// SetAside copies the File, before the node replaces its state. It returns the name of the copy,
+// which has the first free number from the given one: after a restore of the cluster, the numbers
+// repeat.
 func (s *Store) SetAside(number int) (name string, err error) {
 	name = fmt.Sprintf("%s.before-%d", s.bolt.name, number)
 	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)

@@ -29,7 +29,8 @@ var (
 )
 
 const (
-	// A state up to SmallState is always written whole. That costs little more, and earlier releases can read it.
+	// A state up to SmallState is always written whole. That costs little more, and earlier
+	// releases can read it.
 	SmallState = 16 << 10
 
 	// The patches can be as large as the state, plus journalSlack. So new bases at most double what is written.
@@ -60,7 +61,8 @@ func (j *journal) add(patch []byte) (key []byte) {
 	return binary.BigEndian.AppendUint64(nil, uint64(j.patches))
 }
 
-// SaveChange is Save for a record whose state is kept, which differs from the stored one by a change.
+// SaveChange is Save for a record whose state is kept, which differs from the stored one by a
+// change.
 func (s *Store) SaveChange(r Record, change *patch.Patch, kept *machine.Persistent) error {
 	b, size := s.bolt, change.Size()
 	if b == nil || size <= SmallState {

@@ -6,9 +6,10 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Countdowns measures the countdowns of the agent. Unlike other timers, they have no random part, and only the agent
-// starts them again. A countdown begins before the messages of its step are sent, and after the message of its step
-// has arrived, as in the model. The agent makes no other step while one is overdue.
+// Countdowns measures the countdowns of the agent. Unlike other timers, they have no random part,
+// and only the agent starts them again. A countdown begins before the messages of its step are
+// sent, and after the message of its step has arrived, as in the model. The agent makes no other
+// step while one is overdue.
 type Countdowns struct {
 	expiries []model.NodeAction
 	tick     time.Duration
@@ -37,8 +38,9 @@ func NewCountdowns(node model.Node, tick time.Duration) *Countdowns {
 // its reader can tell when each countdown is due.
 func (c *Countdowns) Clock() time.Time { return c.clock }
 
-// Advance sets the instant of the next step. If a countdown has run out, it returns its action, which must be that step. The instant
-// is then the end of the countdown, because no step of the model is late: after a pause, a lease that an expiry starts is not longer.
+// Advance sets the instant of the next step. If a countdown has run out, it returns its action,
+// which must be that step. The instant is then the end of the countdown, because no step of the
+// model is late: after a pause, a lease that an expiry starts is not longer.
 func (c *Countdowns) Advance() (action string, isDue bool) {
 	c.clock = time.Now()
 	c.now = c.clock
@@ -62,7 +64,8 @@ func (c *Countdowns) Apply(t model.Timing) {
 	}
 }
 
-// Next returns the action of the running countdown that expires first, and its end. ok is false if none runs.
+// Next returns the action of the running countdown that expires first, and its end. ok is false if
+// none runs.
 func (c *Countdowns) Next() (action string, first time.Time, ok bool) {
 	for i, due := range c.due {
 		if !due.IsZero() && (!ok || due.Before(first)) {

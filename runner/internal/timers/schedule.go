@@ -112,11 +112,12 @@ func (s *Schedule) Review(possible func(action string) bool, awaits func(action 
 	s.received = false
 }
 
-// starvedAfter is a number of durations, and of starts. An undisturbed timer expires after at most two
-// durations, and one that a slow write has delayed has few starts.
+// starvedAfter is a number of durations, and of starts. An undisturbed timer expires after at most
+// two durations, and one that a slow write has delayed has few starts.
 const starvedAfter = 10
 
-// IsStarved reports whether messages keep a timer from expiring, although a search assumes that it does.
+// IsStarved reports whether messages keep a timer from expiring, although a search assumes that it
+// does.
 func (s *Schedule) IsStarved(a model.NodeAction) bool {
 	isAtRisk := a.Fair && a.Awaits == nil && !a.AwaitsSilence && s.IsRunning(a.Name)
 	if !isAtRisk {

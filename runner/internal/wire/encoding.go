@@ -95,14 +95,16 @@ func LengthAndJSON(v any) []byte {
 
 func fieldStart(name string) []byte { return []byte(`,"` + name + `":"`) }
 
-// WithField adds a field of bytes to a result of LengthAndJSON. It is much cheaper than encoding the object again.
+// WithField adds a field of bytes to a result of LengthAndJSON. It is much cheaper than encoding
+// the object again.
 func WithField(object []byte, name string, value []byte) []byte {
 	text := (&Decoder{Rest: object}).Bytes()
 	text = slices.Concat(text[:len(text)-1], fieldStart(name), base64.StdEncoding.AppendEncode(nil, value), []byte(`"}`))
 	return append(binary.AppendUvarint(nil, uint64(len(text))), text...)
 }
 
-// cutField removes from a JSON object the field that WithField has added. If there is none, the value is nil.
+// cutField removes from a JSON object the field that WithField has added. If there is none, the
+// value is nil.
 func cutField(text []byte, name string) (object, value []byte) {
 	before, encoded, found := bytes.Cut(text, fieldStart(name))
 	value, err := base64.StdEncoding.AppendDecode(nil, bytes.TrimSuffix(encoded, []byte(`"}`)))

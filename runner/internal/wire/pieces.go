@@ -9,9 +9,10 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// The default transport sends a packet in pieces if it is too large, or takes too long as a whole. A piece consists of
-// piecePrefix, which earlier releases refuse; the size of the packet and the offset of the piece; the packet's head,
-// after its length; and the data. So each piece is checked like a packet, and says to which one it belongs.
+// The default transport sends a packet in pieces if it is too large, or takes too long as a whole.
+// A piece consists of piecePrefix, which earlier releases refuse; the size of the packet and the
+// offset of the piece; the packet's head, after its length; and the data. So each piece is checked
+// like a packet, and says to which one it belongs.
 const (
 	pieceFormat = "caulk/piece/v1"
 	PieceSize   = 1 << 20
@@ -40,7 +41,8 @@ func PiecesOf(packet []byte) iter.Seq[[]byte] {
 	}
 }
 
-// Assembler joins pieces. It keeps at most one incomplete packet of each agent, and is safe for concurrent use.
+// Assembler joins pieces. It keeps at most one incomplete packet of each agent, and is safe for
+// concurrent use.
 type Assembler struct {
 	codec   Codec
 	mu      sync.Mutex
@@ -50,7 +52,8 @@ type Assembler struct {
 // NewAssembler returns an assembler for the packets of a codec.
 func NewAssembler(c Codec) *Assembler { return &Assembler{codec: c, packets: map[model.ID][]byte{}} }
 
-// Add takes a packet or a piece. It returns a complete packet, or else the agent that owes the rest.
+// Add takes a packet or a piece. It returns a complete packet, or else the agent that owes the
+// rest.
 func (a *Assembler) Add(body []byte, authenticate func(model.ID) error) (packet []byte, owing model.ID, err error) {
 	rest, isPiece := bytes.CutPrefix(body, piecePrefix)
 	if !isPiece {

@@ -9,8 +9,8 @@ import (
 	"github.com/caulk-go/caulk/runner"
 )
 
-// addRoutes adds the API for editors. POST /page answers when the page is on disk, or with ?wait when
-// it is published.
+// addRoutes adds the API for editors. POST /page answers when the page is on disk, or with ?wait
+// when it is published.
 func addRoutes(mux *http.ServeMux, desk runner.Typed[ship.Desk, ship.Msg]) {
 	mux.HandleFunc("POST /page", func(w http.ResponseWriter, r *http.Request) {
 		text, err := io.ReadAll(http.MaxBytesReader(w, r.Body, 1<<20))
