@@ -105,12 +105,13 @@ func observeSealed(s subject, _ facts) facts {
 	return found
 }
 
-// observeQueues runs a test that opens the records of a user's storage, which have messages in an
-// inbox and in a link.
-func observeQueues(s subject, _ facts) facts {
-	user := s.keptUser("queues")
-	s.lend(filepath.Join(user.dir, "testdata"))
-	return user.passingTests(".")
+// observeKeptTest runs the tests of a kept package, which open the stored files as their testdata.
+func observeKeptTest(name string) func(subject, facts) facts {
+	return func(s subject, _ facts) facts {
+		user := s.keptUser(name)
+		s.lend(filepath.Join(user.dir, "testdata"))
+		return user.passingTests(".")
+	}
 }
 
 // observePackedStore is observeLargeStore for files that are packed with gzip.
