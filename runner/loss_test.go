@@ -478,6 +478,7 @@ func TestUncheckedFaultsAreReported(t *testing.T) {
 				status, _ = n.Status(t.Context())
 				metrics = clientapi.Exposition{}
 				n.exposeReports(&metrics)
+				synctest.Wait() // a kill before the node has sealed its empty queues would be a further fault
 				n.Kill()
 				<-n.Ended()
 			}

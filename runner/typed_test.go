@@ -36,6 +36,7 @@ func TestTheErrorsOfAwait(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 			_, err := m.Await(ctx, never)
 			cancel()
+			synctest.Wait() // the loop rests, so its waiters can be read
 			if !errors.Is(err, context.DeadlineExceeded) || len(m.node.waiters) > 1 {
 				t.Errorf("it gives %v, and leaves %d waiters", err, len(m.node.waiters))
 			}
