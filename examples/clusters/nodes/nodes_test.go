@@ -76,6 +76,7 @@ type cluster struct {
 	*sim.World
 	refuses   func()          // nil if no file may be damaged
 	nodes     [4]*runner.Node // by ID; nil if the node has refused its file
+	machines  [4]*sim.Node    // by ID
 	hasFailed [4]bool         // by ID: a write has failed
 	keys      [3]*history.History[model.Request, string]
 
@@ -96,7 +97,8 @@ func (c *cluster) run(sys model.System) {
 	}
 	peers := map[model.ID]string{}
 	for _, id := range sys.Population() {
-		peers[id] = c.Node(func(*sim.Node) { c.start(runner.Config{System: sys, Self: id, Peers: peers, Data: "data"}) }).Host + ":7000"
+		c.machines[id] = c.Node(func(*sim.Node) { c.start(runner.Config{System: sys, Self: id, Peers: peers, Data: "data"}) })
+		peers[id] = c.machines[id].Host + ":7000"
 	}
 	c.Action("put", 20, func(n *sim.Node, arg int) { c.ask(n.ID, arg%len(c.keys), fmt.Sprint(arg)) })
 	c.Action("get", 6, func(n *sim.Node, arg int) { c.ask(n.ID, arg%len(c.keys), "") })
@@ -127,7 +129,8 @@ func (c *cluster) start(config runner.Config) {
 		panic(err)
 	}
 	end := func(err error) {
-		if c.retires == nil || !strings.Contains(err.Error(), "has lost data") {
+		hasLostData := err == nil || strings.Contains(err.Error(), "has lost data") // only stopIfAccused stops a node
+		if c.retires == nil || !hasLostData {
 			exit(err)
 		}
 		c.replace(config)
@@ -137,6 +140,7 @@ func (c *cluster) start(config runner.Config) {
 	case err == nil:
 		go func() { end(n.Wait()) }()
 		go c.awaitPeers(n)
+		go c.stopIfAccused(n, c.machines[config.Self])
 	case c.refuses != nil && strings.Contains(err.Error(), "is damaged"):
 		c.Note("refuses: %v", err)
 		c.refuses()
@@ -160,6 +164,21 @@ func (c *cluster) awaitPeers(n *runner.Node) {
 			return
 		}
 		hasReached = status.Peers[0].Connected && status.Peers[1].Connected
+	}
+}
+
+// stopIfAccused stops a wiped node that serves nothing, as the manual tells an operator. Such a node
+// was killed during its first start, so it cannot tell its peers from strangers, and waits.
+func (c *cluster) stopIfAccused(n *runner.Node, machine *sim.Node) {
+	for c.retires != nil && machine.IsDamaged() {
+		<-time.After(time.Second)
+		status, err := n.Status(context.Background())
+		if err != nil {
+			return
+		}
+		if len(status.Accusers) > 0 {
+			n.Stop()
+		}
 	}
 }
 
