@@ -58,7 +58,8 @@ type Packet struct {
 
 // Run describes the present run of a node.
 type Run struct {
-	ID, Began int
+	ID         int
+	Began, Now int // by its clock
 
 	// HasOwnTransport is true for a Transport of the user, which can repeat a packet by itself and
 	// return any error. HTTP does neither.
@@ -79,9 +80,11 @@ type Receiver struct {
 	Number      int  `json:"number"`
 	IsUncertain bool `json:"uncertain,omitempty"` // an earlier run can have had later packets
 
-	// TopIncarnation is the highest of all packets before the last. An incarnation can fall after a
-	// wipe, and a copy of an earlier packet must not seem new then.
+	// These are the highest of all packets before the last, so that a copy of one never seems new.
+	// An incarnation can fall after a wipe, and a number after a late packet from before a wipe.
+	// TopNumber is never in the future, so a clock that was once ahead silences no later run.
 	TopIncarnation int `json:"top_incarnation,omitempty"`
+	TopNumber      int `json:"top_number,omitempty"`
 }
 
 // Fate says what becomes of the messages of a packet.
@@ -101,11 +104,13 @@ func (r Receiver) Receive(p Packet, run Run) (next Receiver, fate Fate, hasGap b
 	next = Receiver{
 		Incarnation: p.Incarnation, Number: p.Number,
 		TopIncarnation: max(r.TopIncarnation, r.Incarnation),
+		TopNumber:      min(max(r.TopNumber, r.Number), run.Now),
 		// The sender has finished all earlier packets before it addresses this run.
 		IsUncertain: r.IsUncertain && p.ToRun != run.ID,
 	}
 	// A number can fall after a restart with a lagging clock. The roster keeps out the earlier run.
-	isNew := p.Number > r.Number || p.Incarnation > next.TopIncarnation
+	follows := p.Incarnation == r.Incarnation && p.Number > r.Number
+	isNew := follows || p.Incarnation > next.TopIncarnation || p.Number > max(r.Number, next.TopNumber)
 	// The missing packets can have reached an earlier run, unless this run has had one that is
 	// younger than itself.
 	mayHaveHadGap := r.IsUncertain && r.Number < run.Began

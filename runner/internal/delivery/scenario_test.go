@@ -158,6 +158,7 @@ func TestMistakesOfTheNumbering(t *testing.T) {
 	scenario.Run(t, []scenario.Case{
 		violates("the error of a dial gives a new number, as in v0.1.6", renumbers, atMostOnce),
 		violates("only the last packet is remembered, as in v0.1.6", with(wiped, func(r *Receiver, _ *Packet) { r.TopIncarnation = 0 }), atMostOnce),
+		violates("a late packet lowers the number for good", with(wiped, func(r *Receiver, _ *Packet) { r.TopNumber = 0 }), atMostOnce),
 		violates("only the last number counts as a repetition", with(own, func(r *Receiver, p *Packet) {
 			if p.Number < r.Number {
 				*r = Receiver{}

@@ -121,7 +121,9 @@ func (s setting) arrive(w *world, p packet) bool {
 	if !isAdmitted {
 		return n.IsUp
 	}
-	next, fate, hasGap := s.receive(n.In, p.Packet, s.run(n))
+	run := s.run(n)
+	run.Now = w.now(payee) + 99 // after all packets since the last start
+	next, fate, hasGap := s.receive(n.In, p.Packet, run)
 	n.In = next
 	w.Missed = max(w.Missed, p.Finished)
 	w.ReportsLoss = w.ReportsLoss || hasGap

@@ -135,7 +135,8 @@ func (n *Net) Begin(incarnation int) {
 func (n *Net) run() delivery.Run {
 	own, _ := n.c.Roster.Own()
 	deliversOnce := n.c.System.Network == model.Bag || n.c.System.Network == model.Fifo
-	return delivery.Run{ID: own.Run, Began: n.began, HasOwnTransport: n.c.Transport != nil, DeliversOnce: deliversOnce}
+	now := int(time.Now().UnixNano())
+	return delivery.Run{ID: own.Run, Began: n.began, Now: now, HasOwnTransport: n.c.Transport != nil, DeliversOnce: deliversOnce}
 }
 
 // Runs returns what the node knows now of the runs of all agents. It is nil except on tcp.
