@@ -55,6 +55,11 @@ func TestSubject(t *testing.T) {
 			fmt.Fprintln(t.Output(), "by Output")
 			w.Fail("logged", "twice")
 		}))
+	case "mock":
+		sim.Check(t, sim.Options{}, func(w *sim.World) {
+			w.TB().Cleanup(func() { w.TB().Error("a call is missing") })
+			chat(w)
+		})
 	case "t.Error":
 		sim.Check(t, sim.Options{}, alone(func(*sim.World) { t.Error("wrong") }))
 	}
@@ -120,6 +125,7 @@ func TestPathsPagesAndSummary(t *testing.T) {
 	expect(true, "fixed", nil, "no violation in 200 executions, which is no proof", " crashes, ", "add ", "never explored")
 	expect(true, "fixed", []string{path}, "nothing fails on this path", "SKIP")
 	expect(true, "chatty", []string{path}, `there is no action "add"`, "SKIP")
+	expect(true, "mock", []string{path}, `there is no action "add"`, "SKIP") // its cleanup does not count
 	expect(false, "fixed", []string{path[:len(path)-12]}, "is not a path")
 
 	expect(false, "broken", []string{path, "-caulk.keep", "-test.artifacts", "-test.outputdir=" + dir}, "node 1  loses power", "the path is kept", "path.html")

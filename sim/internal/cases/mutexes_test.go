@@ -75,6 +75,75 @@ func TestAMutexThatIsHeldOutsideChangesNoExecution(t *testing.T) {
 	}
 }
 
+// gate is a mutex that makes a node wait, in real time, for a goroutine outside of the simulation.
+type gate struct {
+	mutex     sync.Mutex
+	isReached atomic.Bool
+}
+
+func (g *gate) pass() {
+	g.isReached.Store(true)
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+}
+
+// In Go, a writer waits for the first reader, and a second reader waits for that writer. So the
+// simulation must go on with the first reader while the second one waits.
+func TestAWriterOutsideBetweenTwoReaders(t *testing.T) {
+	const executions = 10 // more than a search makes with its repetitions
+	var shared sync.RWMutex
+	var isOver atomic.Bool
+	await := func(isTrue func() bool) {
+		for !isTrue() && !isOver.Load() {
+			time.Sleep(time.Millisecond)
+		}
+	}
+	writerWaits := func() bool {
+		isFree := shared.TryRLock()
+		if isFree {
+			shared.RUnlock()
+		}
+		return !isFree
+	}
+	var outside sync.WaitGroup
+	defer outside.Wait()
+	defer isOver.Store(true)
+	gates := make([]struct{ writerWaits, writerIsDone gate }, executions)
+	for i := range gates {
+		g := &gates[i]
+		g.writerWaits.mutex.Lock()
+		g.writerIsDone.mutex.Lock()
+		outside.Go(func() {
+			await(g.writerWaits.isReached.Load)
+			outside.Go(func() {
+				await(writerWaits)
+				time.Sleep(50 * time.Millisecond)
+				g.writerWaits.mutex.Unlock()
+			})
+			shared.Lock()
+			await(g.writerIsDone.isReached.Load)
+			time.Sleep(50 * time.Millisecond)
+			shared.Unlock()
+			g.writerIsDone.mutex.Unlock()
+		})
+	}
+	passes(t, only(0, 1), alone(func(*sim.World) {
+		g := &gates[0]
+		gates = gates[1:]
+		shared.RLock()
+		g.writerWaits.pass()
+		var second sync.WaitGroup
+		second.Go(func() {
+			shared.RLock()
+			defer shared.RUnlock()
+		})
+		time.Sleep(time.Millisecond)
+		shared.RUnlock()
+		g.writerIsDone.pass()
+		second.Wait()
+	}))
+}
+
 func TestAMutexThatIsNeverUnlockedIsNamed(t *testing.T) {
 	var shared sync.Mutex
 	shared.Lock()
