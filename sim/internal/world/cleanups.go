@@ -34,11 +34,11 @@ func (w *World) AddCleanup(do func()) {
 // violation, because they can undo what would change later executions.
 func (w *World) cleanUp(judge func()) {
 	w.Simulated = w.now()
-	w.isMisfit = w.plan.Fits(w.Shape) != nil
 	if len(w.cleanups) == 0 {
 		return
 	}
 	w.isEnding, w.armed, w.diskFaults = true, nil, nil
+	w.isMisfit = w.plan.Fits(w.Shape) != nil
 	w.kernel.Suspend(judge)
 
 	// Finally does not see what happens from here on, so the test gets no credit for it.

@@ -176,7 +176,7 @@ func (w *World) judgeEnd() {
 	w.finally, w.phase = nil, inFinally
 	defer func() { w.phase = before }()
 	for _, c := range checks {
-		if w.hasFailed() {
+		if w.hasFailed() || w.plan.Fits(w.Shape) != nil {
 			return
 		}
 		w.guard(func() {
