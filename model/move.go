@@ -83,7 +83,7 @@ const (
 	RollBack    // an upgraded agent restarts as the older version
 )
 
-// moveKinds defines everything about each kind of move. No other code distinguishes kinds.
+// moveKinds defines who can make each kind of move, what it does, and how it is written.
 var moveKinds = [...]moveKind{
 	Deliver: {
 		name:     "deliver",

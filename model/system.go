@@ -247,10 +247,8 @@ func (s *System) checkFaults() error {
 			}
 		}
 	}
-	for _, id := range s.Upgrade {
-		if s.Node(id).Versions() == nil {
-			return fmt.Errorf("cannot upgrade %s: it has only one version; make the system with scenario.Rolling", s.NameOf(id))
-		}
+	if err := s.checkVersions(); err != nil {
+		return err
 	}
 	for _, id := range s.Restart {
 		if !s.Node(id).Persists() {

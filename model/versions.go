@@ -1,6 +1,7 @@
 package model
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -21,11 +22,30 @@ type Versions interface {
 	// false if the older version refuses that disk. If the newer one does, Switch panics.
 	Switch(state any, incarnation int) (disk any, hasDisk, isPossible bool)
 
+	// Check returns an error if a search of the system cannot judge the older version of this agent.
+	Check(s *System) error
+
 	// Premises returns what a search of the system assumes about this agent, as clauses.
 	Premises(s *System) []string
 }
 
 func (n *node) Versions() Versions { return nil }
+
+// checkVersions is the part of Check for rolling upgrades.
+func (s *System) checkVersions() error {
+	for _, id := range s.Population() {
+		versions := s.Node(id).Versions()
+		switch {
+		case versions != nil:
+			if err := versions.Check(s); err != nil {
+				return err
+			}
+		case isUpgraded(s, id):
+			return fmt.Errorf("cannot upgrade %s: it has only one version; make the system with scenario.Rolling", s.NameOf(id))
+		}
+	}
+	return nil
+}
 
 func isUpgraded(s *System, id ID) bool { return slices.Contains(s.Upgrade, id) }
 

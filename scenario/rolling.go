@@ -16,15 +16,15 @@ import (
 // The budget [model.Rollbacks] of the result is the number of agents that can be upgraded.
 //
 // Messages are converted by the names of their fields, as between nodes with a
-// runner.Config.Version. If such a node would drop a message, or refuse its data in an upgrade, the
-// property "no panic" is violated, and the reason names the field or the kind.
+// runner.Config.Version. If the receiver cannot take a message, or a node would refuse its data in
+// an upgrade, the property "no panic" is violated, and the reason names the field or the kind.
 //
 // Properties, the observer and fairness classes see old states and messages in the newer types, but
 // never through a migration: each field has the value of the older field with its name. If they get
 // a value that does not supply every field in this way, the search ends with an error that names
 // the fields. [Rollout].Views and Added supply them.
 func Rolling(older, newer model.System, r Rollout) (model.System, error) {
-	o := rolling.Options{Outside: r.Outside, Added: r.Added}
+	o := rolling.Options{Outside: r.Outside, Added: r.Added, Actions: r.Actions}
 	for _, v := range r.Views {
 		o.Views = append(o.Views, rolling.View(v))
 	}
@@ -43,6 +43,11 @@ type Rollout struct {
 
 	// Views supply the fields that have another name, type or meaning in the older version.
 	Views []View
+
+	// Actions maps each name of an action that an agent has lost in the newer version to the name
+	// that replaces it. An action that is mapped to "" keeps its older name. Observers, fairness
+	// classes and AssumingStop get these names, so a system with one of them needs every entry.
+	Actions map[string]string
 }
 
 // View says what properties see in one field of an older state or message.

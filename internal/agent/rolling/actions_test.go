@@ -1,6 +1,7 @@
 package rolling_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/model"
@@ -74,4 +75,60 @@ func TestChoicesOfEitherVersion(t *testing.T) {
 	}
 	expect(t, rolling(t, choosing(0, 1, 2), choosing(2, 3, 4), scenario.Rollout{}), "holds")
 	expect(t, rolling(t, choosing(0, 1, 2), choosing(2, 3, 1), scenario.Rollout{}), "violated: it never falls")
+}
+
+func TestARenamedAction(t *testing.T) {
+	older := acting(count1)
+	older.actions[0].Name, older.actions[0].Fair = "count", false
+	isStep := func(m model.Move) bool { return m.Action == "step" }
+	isFull := func(v model.View) bool { return model.StateOf[counter2](v, 1).N == 2 }
+
+	observed := pair(acting(count2, renaming("N", "_")), model.Always("two steps", func(v model.View) error { return failIf(model.ObserverOf[int](v) > 2) }))
+	observed.Observer = model.Observe(0, func(steps int, e model.Event) int {
+		if isStep(e.Move) {
+			steps++
+		}
+		return steps
+	}, 1)
+	fair := pair(acting(count2), model.Eventually("it counts", isFull))
+	fair.Fairness = []model.Fairness{{Class: func(m model.Move) string {
+		if isStep(m) {
+			return m.Label()
+		}
+		return ""
+	}}}
+	stopping := pair(acting(count2), model.Eventually("it counts", isFull).AssumingStop("steps stop", isStep))
+
+	for want, newer := range map[string]model.System{"violated: two steps": observed, "holds": fair, "violated: it counts": stopping} {
+		expect(t, rolling(t, pair(older), newer, scenario.Rollout{Actions: map[string]string{"count": "step"}}), want)
+
+		undeclared := rolling(t, pair(older), pair(acting(count2)), scenario.Rollout{})
+		undeclared.Properties, undeclared.Observer, undeclared.Fairness = newer.Properties, newer.Observer, newer.Fairness
+		expect(t, undeclared, `error: only the older version of agent 1 has the action "count"`)
+	}
+	expect(t, rolling(t, pair(older), fair, scenario.Rollout{Actions: map[string]string{"count": ""}}), "violated: it counts")
+}
+
+func TestARenamedActionHidesNoOther(t *testing.T) {
+	older := acting(count1)
+	older.actions = append(older.actions, model.Action[counter1, int]{Name: "count", Do: older.actions[0].Do})
+	for name, want := range map[string]string{"step": "two older actions", "misspelt": "correct the names"} {
+		_, err := scenario.Rolling(pair(older), pair(acting(count2)), scenario.Rollout{Actions: map[string]string{"count": name}})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+func TestAnActionThatOnlyOneAgentRenames(t *testing.T) {
+	other := acting(count2)
+	other.actions[0].Name = "count"
+	newer := pair(acting(count2))
+	newer.Agents[1] = model.Of(other)
+	sys := rolling(t, pair(acting(count1)), newer, scenario.Rollout{Actions: map[string]string{"step": "count"}})
+	for id, want := range map[model.ID]string{1: "step", 2: "count"} {
+		if got := sys.Node(id).Actions(); len(got) != 1 || got[0].Name != want {
+			t.Errorf("agent %d has the actions %v, want only %q", id, got, want)
+		}
+	}
 }

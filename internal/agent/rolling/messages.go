@@ -25,7 +25,7 @@ func (r *rollout) inFlight(body any) any {
 	if err == nil {
 		text, _, err = r.older.ConvertBody(r.newer.schema, text)
 	}
-	if err != nil || !bytes.Equal(text, original) {
+	if err != nil || !bytes.Equal(text, original) || hidesSender(body) != hidesSender(converted) {
 		return old
 	}
 	return converted
@@ -43,17 +43,21 @@ func (n *node) arrived(s *side, m model.Message[any]) model.Message[any] {
 		return m
 	}
 	_, converted, err := s.release.ConvertBody(from.schema, encode(from.encoders.Body, body))
-	_, hidesSender := converted.(model.Anonymous)
 	switch {
 	case err != nil && !n.first.isOld: // a real player has the version of its node, so this need not fail there
 		panic(version.Refusal(fmt.Sprintf("a stand-in has only the newer version, which cannot take this message, because %v: "+
 			"keep that in the newer type until no node has the older one", err)))
 	case err != nil:
 		panic(version.Conflict(fmt.Sprintf("the %s version of %s cannot take the message %s: %v", s.release.name, n.name(), model.MessageKind(body), err)))
-	case m.From == 0 && !hidesSender:
+	case m.From == 0 && !hidesSender(converted):
 		panic(version.Refusal("only the newer version of this message is Anonymous, and a search has no sender for the older one: " +
 			"give the method HidesSender to both, or to neither"))
 	}
 	m.Body = converted
 	return m
+}
+
+func hidesSender(body any) bool {
+	_, isAnonymous := body.(model.Anonymous)
+	return isAnonymous
 }

@@ -39,7 +39,7 @@ func TestMessagesBetweenVersions(t *testing.T) {
 		older, newer model.System
 		want         string
 	}{
-		{sending(note1{N: 1}, peer), sending(note2{N: 1}, peer), "holds"},
+		{sending(note1{N: 1}, peer), sending(note2{N: 1}, peer), "holds: no message waits in the queue of a node whose version"},
 		{sending(note1{N: 1}, peer), sending(note2{Priority: 1}, peer), "violated: cannot take the message note2: the field Priority has a value"},
 		{sending(note1{Legacy: 1}, peer), sending(note2{}, peer), "violated: cannot take the message note1: the field Legacy has a value"},
 		{sending(note1{N: 200}, peer), sending(note2{}, peer), "violated: the field N holds an int that does not fit"},
@@ -88,4 +88,9 @@ func TestAStandInThatCannotTakeAMessageIsNoViolation(t *testing.T) {
 		sys.Agents[1] = model.Named("hook", sys.Agents[1])
 	}
 	expect(t, rolling(t, older, newer, scenario.Rollout{Outside: []string{"hook"}}), "error: a stand-in has only the newer version")
+}
+
+func TestAnOldMessageKeepsItsSenderAmongOldAgents(t *testing.T) {
+	sys := rolling(t, sending(counter1{}, peer), sending(faceless{}, itself), scenario.Rollout{})
+	expect(t, sys, "holds")
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/agent/choice"
 	"github.com/caulk-go/caulk/internal/agent/version"
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -38,13 +37,10 @@ type side struct {
 }
 
 // node returns an agent of the rolling system.
-func (r *rollout) node(id model.ID) (_ model.Node, err error) {
+func (r *rollout) node(id model.ID) (model.Node, error) {
 	var states *lens
 	if slices.Contains(r.older.members, id) {
-		states, err = r.newLens(r.older.encoders.States[id-1], r.newer.States[id-1])
-		if err != nil {
-			return nil, err
-		}
+		states = r.newLens(r.older.encoders.States[id-1], r.newer.States[id-1])
 	}
 	n := r.join(id, states, func(n model.Node) model.Node { return n })
 	if count := len(model.Countdowns(n)); count > mostCountdowns {
@@ -178,36 +174,4 @@ func (n *node) AgentType() reflect.Type {
 
 func (n *node) IgnoredActions() string {
 	return cmp.Or(audit.IgnoredActions(n.first.Node), audit.IgnoredActions(n.newer.Node))
-}
-
-func (n *node) Premises(sys *model.System) (clauses []string) {
-	if !n.first.isOld {
-		return []string{fmt.Sprintf("the stand-in %s behaves as in the newer version from the start", n.Role())}
-	}
-	clauses = []string{
-		"every node has begun in the older version, with no data of an earlier one",
-		"a field without a view means the same in both versions",
-	}
-	if len(n.r.Added) > 0 {
-		clauses = append(clauses, "the older version has zero for "+printable.Enumerate(n.r.Added, "and"))
-	}
-	if !slices.Contains(sys.Upgrade, n.id) {
-		return append(clauses, n.name()+" keeps the older version")
-	}
-	limit, isLimited := sys.Budgets[model.Rollbacks]
-	allowsRollbacks := !isLimited || limit > 0
-	switch {
-	case !allowsRollbacks, !n.newer.Persists():
-	case n.r.newer.Migrations(n.id) > n.r.older.Migrations(n.id):
-		clauses = append(clauses, "no agent is rolled back after its migration, because the older version refuses that disk")
-	default:
-		clauses = append(clauses, "an agent is rolled back only if the older version accepts its disk")
-	}
-	if sys.SlowRestarts && !n.first.Persists() && n.newer.Persists() {
-		clauses = append(clauses, "the upgrade in which an agent gets its disk takes no time")
-	}
-	if n.CanInterrupt() || n.Buffers() {
-		clauses = append(clauses, "an agent completes and syncs its writes before it changes its version")
-	}
-	return clauses
 }

@@ -23,6 +23,7 @@ import (
 type Options struct {
 	Outside, Added []string
 	Views          []View
+	Actions        map[string]string
 }
 
 // rollout is what the agents of a system share. It never changes.
@@ -80,13 +81,15 @@ func newRollout(older, newer model.System, o Options) (*rollout, error) {
 		return nil, err
 	}
 	r := &rollout{Options: o, older: from, newer: to}
-	r.Added = slices.Clone(o.Added)
-	if err := cmp.Or(r.checkAgents(), r.checkSettings(), r.checkViews()); err != nil {
+	r.Added, r.Actions = slices.Clone(o.Added), maps.Clone(o.Actions)
+	if err := r.checkAgents(); err != nil {
 		return nil, err
 	}
-	var err error
-	r.messages, err = r.newLens(from.encoders.Body, to.Body)
-	return r, err
+	if err := cmp.Or(r.checkSettings(), r.checkViews(), r.checkActions()); err != nil {
+		return nil, err
+	}
+	r.messages = r.newLens(from.encoders.Body, to.Body)
+	return r, nil
 }
 
 func newRelease(name string, sys model.System, outside []string) (_ *release, err error) {

@@ -10,7 +10,6 @@ import (
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/values/canonical"
-	"github.com/caulk-go/caulk/model"
 )
 
 // View is scenario.View.
@@ -33,20 +32,17 @@ type view struct {
 	value reflect.Value
 }
 
-// newLens returns an error if a view of the older type does not fit the newer one.
-func (r *rollout) newLens(older, newer *canonical.Codec) (*lens, error) {
+// newLens takes the views that fit both types. Agents with one older type can have different newer
+// types, and a view need not fit all of them.
+func (r *rollout) newLens(older, newer *canonical.Codec) *lens {
 	l := &lens{older: older, newer: newer, added: r.Added}
 	for _, v := range r.Views {
-		if reflect.TypeOf(v.Value).In(0) != older.Type() {
-			continue
-		}
 		resolved, err := resolve(v, newer.Type())
-		if err != nil {
-			return nil, fmt.Errorf("the view of %q does not fit %s: %w", v.Field, newer.Type(), err)
+		if err == nil && reflect.TypeOf(v.Value).In(0) == older.Type() {
+			l.views = append(l.views, resolved)
 		}
-		l.views = append(l.views, resolved)
 	}
-	return l, nil
+	return l
 }
 
 // isTrivial reports whether each value is the same in both versions. An interface can hold the
@@ -94,7 +90,7 @@ func describe(gaps []canonical.Gap) string {
 	for _, g := range gaps {
 		switch {
 		case g.Path == "":
-			return `any value of the newer type (the field "")`
+			return `any value of the newer type (its view needs the Field "")`
 		case g.Absent == "":
 			names = append(names, fmt.Sprintf("the field %q (its value does not fit)", g.Path))
 		default:
@@ -129,13 +125,34 @@ func (r *rollout) checkViews() error {
 		if f.Kind() != reflect.Func || f.IsNil() || f.Type().NumIn() != 1 || f.Type().NumOut() != 1 || f.Type().IsVariadic() {
 			return fmt.Errorf("the view of %q has the Value %T: give it a function from the older state to that field", v.Field, v.Value)
 		}
-		takes := f.Type().In(0)
-		isState := slices.ContainsFunc(r.older.members, func(id model.ID) bool { return r.older.Sys.Node(id).StateType() == takes })
-		if !isState && takes != r.older.Body.Type() {
-			return fmt.Errorf("the view of %q takes a %s: let it take the older state of an agent that is upgraded, or a %s", v.Field, takes, r.older.Body.Type())
+		if err := r.checkFit(v); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// checkFit returns an error unless a view fits one of the types that replace its older type.
+func (r *rollout) checkFit(v View) error {
+	takes := reflect.TypeOf(v.Value).In(0)
+	var successors []reflect.Type
+	for _, id := range r.older.members {
+		if r.older.Sys.Node(id).StateType() == takes {
+			successors = append(successors, r.newer.Sys.Node(id).StateType())
+		}
+	}
+	if r.older.Body.Type() == takes {
+		successors = append(successors, r.newer.Body.Type())
+	}
+	misfit := fmt.Errorf("the view of %q takes a %s: let it take the older state of an agent that is upgraded, or a %s", v.Field, takes, r.older.Body.Type())
+	for _, t := range successors {
+		_, err := resolve(v, t)
+		if err == nil {
+			return nil
+		}
+		misfit = fmt.Errorf("the view of %q does not fit %s: %w", v.Field, t, err)
+	}
+	return misfit
 }
 
 // resolve finds the field of a view in a type.

@@ -156,3 +156,30 @@ func TestInvalidRollouts(t *testing.T) {
 		}
 	}
 }
+
+func TestAViewForOneOfTwoNewerTypes(t *testing.T) {
+	keeps := model.EachChange("it keeps its count", func(_ model.ID, before, after renamed) error { return failIf(after.count < before.count) })
+	views := []scenario.View{{Field: "count", Value: func(s counter1) int { return s.N }}}
+	for want, field := range map[string]string{"holds": "count", "violated: it keeps": "_"} {
+		newer := pair(acting(count2), keeps, neverFalls)
+		newer.Agents[1] = model.Of(acting(func(*renamed) {}, renaming("N", field)))
+		expect(t, rolling(t, pair(acting(count1)), newer, scenario.Rollout{Views: views}), want)
+	}
+}
+
+func TestTheVerdictNamesTheRemovedFields(t *testing.T) {
+	type job1 struct{ ID, Owner int }
+	type job2 struct{ ID int }
+	type state1 struct {
+		Owns bool
+		Jobs [1]*job1
+		Next *state1
+	}
+	type state2 struct {
+		Jobs [1]*job2
+		Next *state2
+	}
+	older := pair(acting(func(s *state1) { s.Owns = true }))
+	newer := pair(acting(func(*state2) {}, renaming("Owns", "_")), anything)
+	expect(t, rolling(t, older, newer, scenario.Rollout{}), "holds: no property needs state1.Owns or job1.Owner of the older version")
+}

@@ -23,7 +23,7 @@ type Old struct {
 }
 
 // Wrapped is for package canonical. A replay needs the remark to tell equal messages apart.
-func (o Old) Wrapped() canonical.Wrapped { return canonical.Wrapped{Value: o.Value, Remark: OldSuffix} }
+func (o Old) Wrapped() canonical.Wrapped { return canonical.Wrapped{Value: o.Value, Remark: oldRemark} }
 
 // IsOld reports whether a value is of the older version.
 func IsOld(v any) bool {
@@ -72,8 +72,12 @@ func With(v, from any, field string) any {
 	return o
 }
 
+// oldRemark follows the text of an older value.
+const oldRemark = " (older version)"
+
 // OldSuffix follows the name of an older action if the newer version has another one of that name.
-const OldSuffix = " (older version)"
+// Observers get each action without it, so it must be no text that a user would put into a name.
+const OldSuffix = " (Rolling: older version)"
 
 // Conflict is the value of a panic which says that the versions do not work together. Like any
 // panic of a handler, it is a violation that no choice of properties can turn off. It is a whole

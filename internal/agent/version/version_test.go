@@ -13,7 +13,7 @@ type (
 
 func TestAnOldValueIsShownInItsOwnType(t *testing.T) {
 	o := Old{Value: older{1, 2}, Shown: newer{1, 2}}
-	if got, want := canonical.Format(o), canonical.Format(older{1, 2})+OldSuffix; got != want {
+	if got, want := canonical.Format(o), canonical.Format(older{1, 2})+oldRemark; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	if fields := canonical.Brief(o); len(fields) != 2 || fields[0].Name != "Term" {

@@ -1,0 +1,81 @@
+package rolling
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
+)
+
+func (n *node) Premises(sys *model.System) (clauses []string) {
+	if !n.first.isOld {
+		return []string{fmt.Sprintf("the stand-in %s behaves as in the newer version from the start", n.Role())}
+	}
+	clauses = []string{
+		"every node has begun in the older version, with no data of an earlier one",
+		"a field without a view means the same in both versions",
+	}
+	if len(n.r.Added) > 0 {
+		clauses = append(clauses, "the older version has zero for "+printable.Enumerate(n.r.Added, "and"))
+	}
+	if removed := slices.Concat(n.states.removedFields(), n.r.messages.removedFields()); len(removed) > 0 {
+		clauses = append(clauses, "no property needs "+printable.Enumerate(removed, "or")+" of the older version, except through a view")
+	}
+	// A search converts a message only for its delivery. A node also does so for its queues.
+	if !n.r.messages.isTrivial() {
+		clauses = append(clauses, "no message waits in the queue of a node whose version cannot take it")
+	}
+	if !slices.Contains(sys.Upgrade, n.id) {
+		return append(clauses, n.name()+" keeps the older version")
+	}
+	limit, isLimited := sys.Budgets[model.Rollbacks]
+	allowsRollbacks := !isLimited || limit > 0
+	switch {
+	case !allowsRollbacks, !n.newer.Persists():
+	case n.r.newer.Migrations(n.id) > n.r.older.Migrations(n.id):
+		clauses = append(clauses, "no agent is rolled back after its migration, because the older version refuses that disk")
+	default:
+		clauses = append(clauses, "an agent is rolled back only if the older version accepts its disk")
+	}
+	if sys.SlowRestarts && !n.first.Persists() && n.newer.Persists() {
+		clauses = append(clauses, "the upgrade in which an agent gets its disk takes no time")
+	}
+	if n.CanInterrupt() || n.Buffers() {
+		clauses = append(clauses, "an agent completes and syncs its writes before it changes its version")
+	}
+	return clauses
+}
+
+// removedFields names the fields of the older type that the newer type lacks, as in "Job.Owner". It
+// does not look into interfaces.
+func (l *lens) removedFields() (names []string) {
+	isVisited := map[[2]reflect.Type]bool{}
+	var visit func(older, newer reflect.Type)
+	visit = func(older, newer reflect.Type) {
+		pair := [2]reflect.Type{older, newer}
+		if older == newer || older.Kind() != newer.Kind() || isVisited[pair] {
+			return
+		}
+		isVisited[pair] = true
+		switch older.Kind() {
+		case reflect.Map:
+			visit(older.Key(), newer.Key())
+			visit(older.Elem(), newer.Elem())
+		case reflect.Pointer, reflect.Slice, reflect.Array:
+			visit(older.Elem(), newer.Elem())
+		case reflect.Struct:
+			for field := range older.Fields() {
+				kept, isKept := newer.FieldByName(field.Name)
+				if isKept {
+					visit(field.Type, kept.Type)
+				} else {
+					names = append(names, older.Name()+"."+field.Name)
+				}
+			}
+		}
+	}
+	visit(l.older.Type(), l.newer.Type())
+	return names
+}
