@@ -1,7 +1,10 @@
 package explorer_test
 
 import (
+	"maps"
 	"runtime"
+	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -41,5 +44,24 @@ func TestAProgressThatDoesNotReturnEndsTheCaller(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestProgressIsCalledFromOneGoroutine(t *testing.T) {
+	sys := systemOf(model.Of(scripted[int, int]{actions: action("count", func(n int) (int, []model.Message[int], bool) {
+		<-time.After(100 * time.Millisecond) // of the simulated clock
+		return n + 1, nil, n < 100
+	})}))
+	calls := map[string]int{} // by the number of the goroutine
+	count := func(explorer.Progress) { calls[strings.Fields(string(debug.Stack()))[1]]++ }
+	synctest.Test(t, func(t *testing.T) {
+		_, err := explorer.Explore(t.Context(), sys, explorer.Options{Progress: count})
+		if err != nil {
+			t.Fatal(err)
+		}
+	})
+	counts := slices.Collect(maps.Values(calls))
+	if len(counts) != 1 || counts[0] < 2 {
+		t.Errorf("the calls of each goroutine are %v, want several of a single one", calls)
 	}
 }

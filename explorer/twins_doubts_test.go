@@ -247,3 +247,15 @@ func TestAFixCanRejectEveryMessage(t *testing.T) {
 		t.Errorf("without its twin: %s", alone.Verdict)
 	}
 }
+
+func TestAFixIsMarkedOnlyInTheSameSetting(t *testing.T) {
+	for _, isLossy := range []bool{false, true} {
+		broken := backedUp(atOnce)
+		broken.Lossy = isLossy
+		r := exploreTwins(t, explorer.Twin{System: broken}, explorer.Twin{System: backedUp(afterBackup)})
+		isMarked := strings.Contains(string(r.Broken.Violation.Story), `"fix"`)
+		if isMarked == isLossy {
+			t.Errorf("only the broken twin loses messages: %t; a move is marked: %t", isLossy, isMarked)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package validate
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -233,13 +234,16 @@ func TestARestartThatIsNotAllowedNamesItsField(t *testing.T) {
 }
 
 // giver sends a coin when its lease ends.
-type giver struct{ lessee }
+type giver struct {
+	lessee
+	moreCoins int
+}
 
 func (g giver) Actions() []model.Action[leasehold, coin] {
 	lease := func(s *leasehold) *model.Countdown { return &s.Lease }
 	give := func(s leasehold) (leasehold, coins) {
 		s.Holds = false
-		return s, coins{{To: 2}}
+		return s, slices.Repeat(coins{{To: 2}}, 1+g.moreCoins)
 	}
 	actions := g.lessee.Actions()
 	actions[5] = model.Expiry("lease ends", 2, lease, give)
@@ -267,6 +271,23 @@ func TestTheMessagesOfASilentNodeAreInFlight(t *testing.T) {
 		r.act(2.5, 2, "ping")
 		if got := check(t, sys, r.write()).Properties[0].Verdict; got != want {
 			t.Errorf("the verdict is %q, want %q", got, want)
+		}
+	}
+}
+
+func TestTooManyMessagesOfASilentNodeAreNotJudged(t *testing.T) {
+	readsNetwork := model.Always("coins", func(v model.View) error {
+		v.InFlight()
+		return nil
+	})
+	for more, want := range map[int]string{999: "holds", 1000: notJudged} {
+		agent := model.Of(giver{moreCoins: more})
+		sys := &model.System{Agents: []model.Node{agent, agent}, Properties: []model.Property{readsNetwork}}
+		r := newRun(t, sys)
+		r.act(0, 1, "take")
+		r.act(2.5, 2, "ping")
+		if got := check(t, sys, r.write()).Properties[0].Verdict; got != want {
+			t.Errorf("with %d more coins, the verdict is %q, want %q", more, got, want)
 		}
 	}
 }

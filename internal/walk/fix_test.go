@@ -138,3 +138,33 @@ func TestAFixThatSetsAPointer(t *testing.T) {
 		}
 	}
 }
+
+// secret is a value whose text hides it.
+type secret int
+
+type whisper struct{ Secret secret }
+
+func (secret) String() string { return "secret" }
+
+// confidant sends two secrets, and keeps the last that it receives, unless it is fixed.
+type confidant struct{ isFixed bool }
+
+func (confidant) Fresh(model.ID, []model.ID, int) (int, []model.Message[whisper]) {
+	return 0, []model.Message[whisper]{{To: 1, Body: whisper{1}}, {To: 1, Body: whisper{2}}}
+}
+
+func (k confidant) Receive(kept int, m model.Message[whisper]) (int, []model.Message[whisper]) {
+	if k.isFixed {
+		return kept, nil
+	}
+	return int(m.Body.Secret), nil
+}
+
+func TestAFixAmongMessagesThatLookAlike(t *testing.T) {
+	broken := &model.System{Agents: []model.Node{model.Of(confidant{})}}
+	fixed := &model.System{Agents: []model.Node{model.Of(confidant{isFixed: true})}}
+	path := []trace.Step{{Label: "{whisper;1->1}", Body: "whisper{Secret: 2}"}}
+	if _, text := walk.FindFix(broken, fixed, nil, path); text != "stays 0" {
+		t.Errorf("the mark is %q", text)
+	}
+}

@@ -14,18 +14,24 @@ import (
 	"github.com/caulk-go/caulk/service"
 )
 
-// reusedSlot is a job that needs the slot of a task which has done its work. The library frees that
-// slot a moment later, on its own goroutine.
+// groupAfterATask returns a group with one slot, whose task has done its work. The library frees
+// that slot a moment later, on its own goroutine.
+func groupAfterATask() *errgroup.Group {
+	var g errgroup.Group
+	g.SetLimit(1)
+	done := make(chan struct{})
+	g.Go(func() error {
+		close(done)
+		return nil
+	})
+	<-done
+	return &g
+}
+
+// reusedSlot is a job that needs the slot of groupAfterATask.
 func reusedSlot(waits bool) plain {
 	return plain{New: func(testing.TB) none { return none{} }, Jobs: jobs{job("main", func(context.Context) error {
-		var g errgroup.Group
-		g.SetLimit(1)
-		done := make(chan struct{})
-		g.Go(func() error {
-			close(done)
-			return nil
-		})
-		<-done
+		g := groupAfterATask()
 		if waits {
 			g.Wait()
 		}
@@ -78,14 +84,7 @@ func TestControlledPathRecordsItsSwitchesInLibraries(t *testing.T) {
 func TestControlledCallerCanSpinInALibrary(t *testing.T) {
 	requireCheck(t)
 	spin := job("main", func(context.Context) error {
-		var g errgroup.Group
-		g.SetLimit(1)
-		done := make(chan struct{})
-		g.Go(func() error {
-			close(done)
-			return nil
-		})
-		<-done
+		g := groupAfterATask()
 		for hasSlot := false; !hasSlot; {
 			hasSlot = g.TryGo(func() error { return nil })
 		}
