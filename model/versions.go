@@ -94,7 +94,7 @@ func (m Move) seen() Move {
 	m.Body = version.Seen(m.Body)
 	m.From = VisibleSender(m.From, m.Body)
 	m.Choice = ""
-	m.Action = strings.Replace(m.Action, version.OldSuffix, "", 1)
+	m.Action = strings.ReplaceAll(m.Action, version.OldSuffix, "")
 	if m.Kind != RollForward && m.Kind != RollBack {
 		return m
 	}

@@ -24,7 +24,7 @@ import (
 // a value that does not supply every field in this way, the search ends with an error that names
 // the fields. [Rollout].Views and Added supply them.
 func Rolling(older, newer model.System, r Rollout) (model.System, error) {
-	o := rolling.Options{Outside: r.Outside, Added: r.Added, Actions: r.Actions}
+	o := rolling.Options{Outside: r.Outside, Added: r.Added, Action: r.Action}
 	for _, v := range r.Views {
 		o.Views = append(o.Views, rolling.View(v))
 	}
@@ -44,10 +44,11 @@ type Rollout struct {
 	// Views supply the fields that have another name, type or meaning in the older version.
 	Views []View
 
-	// Actions maps each name of an action that an agent has lost in the newer version to the name
-	// that replaces it. An action that is mapped to "" keeps its older name. Observers, fairness
-	// classes and AssumingStop get these names, so a system with one of them needs every entry.
-	Actions map[string]string
+	// Action returns the name that an older action of an agent has in the newer version, or "" if
+	// that version has removed it. Observers, fairness classes and AssumingStop get the newer name,
+	// or the older name of a removed action. If Action is nil, each action keeps its name, and a
+	// system is refused if one of these functions could get a name that the newer agent lacks.
+	Action func(agent model.ID, older string) string
 }
 
 // View says what properties see in one field of an older state or message.

@@ -77,19 +77,29 @@ func TestChoicesOfEitherVersion(t *testing.T) {
 	expect(t, rolling(t, choosing(0, 1, 2), choosing(2, 3, 1), scenario.Rollout{}), "violated: it never falls")
 }
 
+func isStep(m model.Move) bool { return m.Action == "step" }
+
+var stepCounter = model.Observe(0, func(steps int, e model.Event) int {
+	if isStep(e.Move) {
+		steps++
+	}
+	return steps
+}, 1)
+
+var twoSteps = model.Always("two steps", func(v model.View) error { return failIf(model.ObserverOf[int](v) > 2) })
+
+// naming gives all older actions the same newer name.
+func naming(newer string) scenario.Rollout {
+	return scenario.Rollout{Action: func(model.ID, string) string { return newer }}
+}
+
 func TestARenamedAction(t *testing.T) {
 	older := acting(count1)
 	older.actions[0].Name, older.actions[0].Fair = "count", false
-	isStep := func(m model.Move) bool { return m.Action == "step" }
 	isFull := func(v model.View) bool { return model.StateOf[counter2](v, 1).N == 2 }
 
-	observed := pair(acting(count2, renaming("N", "_")), model.Always("two steps", func(v model.View) error { return failIf(model.ObserverOf[int](v) > 2) }))
-	observed.Observer = model.Observe(0, func(steps int, e model.Event) int {
-		if isStep(e.Move) {
-			steps++
-		}
-		return steps
-	}, 1)
+	observed := pair(acting(count2, renaming("N", "_")), twoSteps)
+	observed.Observer = stepCounter
 	fair := pair(acting(count2), model.Eventually("it counts", isFull))
 	fair.Fairness = []model.Fairness{{Class: func(m model.Move) string {
 		if isStep(m) {
@@ -99,36 +109,35 @@ func TestARenamedAction(t *testing.T) {
 	}}}
 	stopping := pair(acting(count2), model.Eventually("it counts", isFull).AssumingStop("steps stop", isStep))
 
-	for want, newer := range map[string]model.System{"violated: two steps": observed, "holds": fair, "violated: it counts": stopping} {
-		expect(t, rolling(t, pair(older), newer, scenario.Rollout{Actions: map[string]string{"count": "step"}}), want)
+	for want, newer := range map[string]model.System{"violated: two steps": observed, "holds: actions of the same name": fair, "violated: it counts": stopping} {
+		expect(t, rolling(t, pair(older), newer, naming("step")), want)
 
 		undeclared := rolling(t, pair(older), pair(acting(count2)), scenario.Rollout{})
 		undeclared.Properties, undeclared.Observer, undeclared.Fairness = newer.Properties, newer.Observer, newer.Fairness
 		expect(t, undeclared, `error: only the older version of agent 1 has the action "count"`)
 	}
-	expect(t, rolling(t, pair(older), fair, scenario.Rollout{Actions: map[string]string{"count": ""}}), "violated: it counts")
+	expect(t, rolling(t, pair(older), fair, naming("")), "violated: it counts")
+	expect(t, rolling(t, pair(older), observed, naming("")), `holds: for the removed action "count"`)
 }
 
-func TestARenamedActionHidesNoOther(t *testing.T) {
-	older := acting(count1)
-	older.actions = append(older.actions, model.Action[counter1, int]{Name: "count", Do: older.actions[0].Do})
-	for name, want := range map[string]string{"step": "two older actions", "misspelt": "correct the names"} {
-		_, err := scenario.Rolling(pair(older), pair(acting(count2)), scenario.Rollout{Actions: map[string]string{"count": name}})
-		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %q", err, want)
-		}
+func TestMergedActionsAllStayPossible(t *testing.T) {
+	var older durable[counter1, int]
+	for from, name := range []string{"first", "step", "last"} {
+		do := func(s counter1) (counter1, []model.Message[int], bool) { return counter1{from + 1}, nil, s.N == from }
+		older.actions = append(older.actions, model.Action[counter1, int]{Name: name, Fair: true, Do: do})
 	}
+	newer := pair(acting(func(*counter2) {}), twoSteps)
+	newer.Observer = stepCounter
+	expect(t, rolling(t, pair(older), newer, naming("step")), "violated: two steps")
 }
 
-func TestAnActionThatOnlyOneAgentRenames(t *testing.T) {
+func TestEachAgentNeedsTheNewerAction(t *testing.T) {
 	other := acting(count2)
 	other.actions[0].Name = "count"
 	newer := pair(acting(count2))
-	newer.Agents[1] = model.Of(other)
-	sys := rolling(t, pair(acting(count1)), newer, scenario.Rollout{Actions: map[string]string{"step": "count"}})
-	for id, want := range map[model.ID]string{1: "step", 2: "count"} {
-		if got := sys.Node(id).Actions(); len(got) != 1 || got[0].Name != want {
-			t.Errorf("agent %d has the actions %v, want only %q", id, got, want)
-		}
+	newer.Agents[0] = model.Of(other)
+	_, err := scenario.Rolling(pair(acting(count1)), newer, naming("count"))
+	if want := `renames "step" of agent 2 to "count"`; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
 	}
 }

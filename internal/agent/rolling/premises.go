@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
@@ -22,6 +23,13 @@ func (n *node) Premises(sys *model.System) (clauses []string) {
 	}
 	if removed := slices.Concat(n.states.removedFields(), n.r.messages.removedFields()); len(removed) > 0 {
 		clauses = append(clauses, "no property needs "+printable.Enumerate(removed, "or")+" of the older version, except through a view")
+	}
+	for _, a := range n.namesReadBy(sys) {
+		if a.isUnknown {
+			clauses = append(clauses, fmt.Sprintf("the functions that test the names of actions are right for the removed action %q", a.name))
+		} else {
+			clauses = append(clauses, "actions of the same name mean the same in both versions")
+		}
 	}
 	// A search converts a message only for its delivery. A node also does so for its queues.
 	if !n.r.messages.isTrivial() {
@@ -71,7 +79,7 @@ func (l *lens) removedFields() (names []string) {
 				if isKept {
 					visit(field.Type, kept.Type)
 				} else {
-					names = append(names, older.Name()+"."+field.Name)
+					names = append(names, strings.TrimPrefix(older.Name()+"."+field.Name, "."))
 				}
 			}
 		}

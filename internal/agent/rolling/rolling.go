@@ -23,7 +23,7 @@ import (
 type Options struct {
 	Outside, Added []string
 	Views          []View
-	Actions        map[string]string
+	Action         func(agent model.ID, older string) string
 }
 
 // rollout is what the agents of a system share. It never changes.
@@ -31,6 +31,7 @@ type rollout struct {
 	Options
 	older, newer *release
 	messages     *lens
+	names        map[model.ID][]naming // of the older actions, in their order
 }
 
 // release is one version of a system.
@@ -81,15 +82,16 @@ func newRollout(older, newer model.System, o Options) (*rollout, error) {
 		return nil, err
 	}
 	r := &rollout{Options: o, older: from, newer: to}
-	r.Added, r.Actions = slices.Clone(o.Added), maps.Clone(o.Actions)
+	r.Added = slices.Clone(o.Added)
 	if err := r.checkAgents(); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(r.checkSettings(), r.checkViews(), r.checkActions()); err != nil {
+	if err := cmp.Or(r.checkSettings(), r.checkViews()); err != nil {
 		return nil, err
 	}
 	r.messages = r.newLens(from.encoders.Body, to.Body)
-	return r, nil
+	err := r.nameActions()
+	return r, err
 }
 
 func newRelease(name string, sys model.System, outside []string) (_ *release, err error) {

@@ -38,7 +38,7 @@ func (r *rollout) newLens(older, newer *canonical.Codec) *lens {
 	l := &lens{older: older, newer: newer, added: r.Added}
 	for _, v := range r.Views {
 		resolved, err := resolve(v, newer.Type())
-		if err == nil && reflect.TypeOf(v.Value).In(0) == older.Type() {
+		if err == nil && v.takes() == older.Type() {
 			l.views = append(l.views, resolved)
 		}
 	}
@@ -125,6 +125,8 @@ func (r *rollout) checkViews() error {
 		if f.Kind() != reflect.Func || f.IsNil() || f.Type().NumIn() != 1 || f.Type().NumOut() != 1 || f.Type().IsVariadic() {
 			return fmt.Errorf("the view of %q has the Value %T: give it a function from the older state to that field", v.Field, v.Value)
 		}
+	}
+	for _, v := range r.Views {
 		if err := r.checkFit(v); err != nil {
 			return err
 		}
@@ -132,9 +134,10 @@ func (r *rollout) checkViews() error {
 	return nil
 }
 
-// checkFit returns an error unless a view fits one of the types that replace its older type.
+// checkFit returns an error unless a view fits one of the types that replace its older type, and
+// none of the others needs it.
 func (r *rollout) checkFit(v View) error {
-	takes := reflect.TypeOf(v.Value).In(0)
+	takes := v.takes()
 	var successors []reflect.Type
 	for _, id := range r.older.members {
 		if r.older.Sys.Node(id).StateType() == takes {
@@ -144,15 +147,35 @@ func (r *rollout) checkFit(v View) error {
 	if r.older.Body.Type() == takes {
 		successors = append(successors, r.newer.Body.Type())
 	}
-	misfit := fmt.Errorf("the view of %q takes a %s: let it take the older state of an agent that is upgraded, or a %s", v.Field, takes, r.older.Body.Type())
+	if len(successors) == 0 {
+		return fmt.Errorf("the view of %q takes a %s: let it take the older state of an agent that is upgraded, or a %s", v.Field, takes, r.older.Body.Type())
+	}
+	isUsed := slices.ContainsFunc(successors, v.fits)
 	for _, t := range successors {
 		_, err := resolve(v, t)
-		if err == nil {
-			return nil
+		isExcused := isUsed && !r.needsView(takes, t, v.Field)
+		if err != nil && !isExcused {
+			return fmt.Errorf("the view of %q does not fit %s: %w", v.Field, t, err)
 		}
-		misfit = fmt.Errorf("the view of %q does not fit %s: %w", v.Field, t, err)
 	}
-	return misfit
+	return nil
+}
+
+// needsView reports whether a newer type has the start of a path, but no view supplies that path.
+func (r *rollout) needsView(older, newer reflect.Type, path string) bool {
+	if first, _, _ := strings.Cut(path, "."); first != "" && newer.Kind() == reflect.Struct {
+		if _, exists := newer.FieldByName(first); !exists {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(r.Views, func(v View) bool { return v.Field == path && v.takes() == older && v.fits(newer) })
+}
+
+func (v View) takes() reflect.Type { return reflect.TypeOf(v.Value).In(0) }
+
+func (v View) fits(newer reflect.Type) bool {
+	_, err := resolve(v, newer)
+	return err == nil
 }
 
 // resolve finds the field of a view in a type.

@@ -167,6 +167,19 @@ func TestAViewForOneOfTwoNewerTypes(t *testing.T) {
 	}
 }
 
+func TestEachTypeWithAViewedFieldNeedsAView(t *testing.T) {
+	type wide struct{ N int64 }
+	newer := pair(acting(count2), neverFalls)
+	newer.Agents[1] = model.Of(acting(func(*wide) {}))
+	views := []scenario.View{{Field: "N", Value: func(s counter1) int { return s.N }}}
+	_, err := scenario.Rolling(pair(acting(count1)), newer, scenario.Rollout{Views: views})
+	if want := "let it return a int64"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
+	views = append(views, scenario.View{Field: "N", Value: func(s counter1) int64 { return int64(s.N) }})
+	expect(t, rolling(t, pair(acting(count1)), newer, scenario.Rollout{Views: views}), "holds")
+}
+
 func TestTheVerdictNamesTheRemovedFields(t *testing.T) {
 	type job1 struct{ ID, Owner int }
 	type job2 struct{ ID int }

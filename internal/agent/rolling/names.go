@@ -1,0 +1,61 @@
+package rolling
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/caulk-go/caulk/model"
+)
+
+// Observers, fairness classes and AssumingStop are written for the newer version, and can test the
+// name of an action. They would pass over an older name without a sign, so that an observer would
+// miss what old agents do. This file gives them the newer names.
+
+// naming is the name that an older action has in the rolling system.
+type naming struct {
+	name      string
+	isUnknown bool // the newer version of the agent has no such action
+	isRemoved bool // Options.Action says so
+}
+
+// nameActions sets r.names.
+func (r *rollout) nameActions() error {
+	r.names = map[model.ID][]naming{}
+	for _, id := range r.older.members {
+		for _, a := range r.older.Sys.Node(id).Actions() {
+			given := a.Name
+			if r.Action != nil {
+				given = r.Action(id, a.Name)
+			}
+			n := naming{name: cmp.Or(given, a.Name), isRemoved: given == ""}
+			n.isUnknown = indexOf(r.newer.Sys.Node(id).Actions(), n.name) < 0
+			if n.isUnknown && n.name != a.Name {
+				return fmt.Errorf(`Rollout.Action renames %q of %s to %q: return an action that its newer version has, or ""`,
+					a.Name, r.older.Sys.NameOf(id), given)
+			}
+			r.names[id] = append(r.names[id], n)
+		}
+	}
+	return nil
+}
+
+// namesReadBy returns the names of the agent's older actions that the functions of a system can get.
+func (n *node) namesReadBy(sys *model.System) []naming {
+	isObserved := sys.Observer != nil && sys.Observer.Sees(n.id)
+	hasStop := slices.ContainsFunc(sys.Properties, func(p model.Property) bool { return p.Stop != nil })
+	if isObserved || hasStop || len(sys.Fairness) > 0 {
+		return n.r.names[n.id]
+	}
+	return nil
+}
+
+func (n *node) Check(sys *model.System) error {
+	for _, a := range n.namesReadBy(sys) {
+		if a.isUnknown && !a.isRemoved {
+			return fmt.Errorf("only the older version of %s has the action %q, which an observer, a fairness class or AssumingStop may not know: "+
+				`let Rollout.Action return its newer name, or "" if it has none`, n.name(), a.name)
+		}
+	}
+	return nil
+}
