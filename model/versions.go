@@ -3,7 +3,6 @@ package model
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/caulk-go/caulk/internal/agent/version"
 )
@@ -94,7 +93,7 @@ func (m Move) seen() Move {
 	m.Body = version.Seen(m.Body)
 	m.From = VisibleSender(m.From, m.Body)
 	m.Choice = ""
-	m.Action = strings.ReplaceAll(m.Action, version.OldSuffix, "")
+	m.Action = version.SeenAction(m.Action)
 	if m.Kind != RollForward && m.Kind != RollBack {
 		return m
 	}

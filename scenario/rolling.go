@@ -46,8 +46,8 @@ type Rollout struct {
 
 	// Action returns the name that an older action of an agent has in the newer version, or "" if
 	// that version has removed it. Observers, fairness classes and AssumingStop get the newer name,
-	// or the older name of a removed action. If Action is nil, each action keeps its name, and a
-	// system is refused if one of these functions could get a name that the newer agent lacks.
+	// or "bill (removed)" for a removed action "bill". If Action is nil, each action keeps its name,
+	// and a system is refused if one of these functions could get a name that the newer agent lacks.
 	Action func(agent model.ID, older string) string
 }
 

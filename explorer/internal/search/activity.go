@@ -3,7 +3,6 @@ package search
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
@@ -70,7 +69,7 @@ func (s *Search) activitiesOf(x step) []Activity {
 	all := s.sending(x.Sent)
 	if x.Kind == model.Act {
 		// Twins are compared by these, and a fix can give an action back its older duration.
-		all = append(all, Activity{Agent: model.ID(x.agent + 1), Action: strings.TrimSuffix(x.Action, version.OldSuffix)})
+		all = append(all, Activity{Agent: model.ID(x.agent + 1), Action: version.SeenAction(x.Action)})
 	}
 	return all
 }

@@ -117,7 +117,8 @@ func TestARenamedAction(t *testing.T) {
 		expect(t, undeclared, `error: only the older version of agent 1 has the action "count"`)
 	}
 	expect(t, rolling(t, pair(older), fair, naming("")), "violated: it counts")
-	expect(t, rolling(t, pair(older), observed, naming("")), `holds: for the removed action "count"`)
+	expect(t, rolling(t, pair(older), observed, naming("")), `holds: for the action "count (removed)"`)
+	expect(t, rolling(t, pair(acting(count1)), observed, naming("")), `holds: for the action "step (removed)"`)
 }
 
 func TestMergedActionsAllStayPossible(t *testing.T) {
@@ -140,4 +141,17 @@ func TestEachAgentNeedsTheNewerAction(t *testing.T) {
 	if want := `renames "step" of agent 2 to "count"`; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %q", err, want)
 	}
+}
+
+func TestARefinementNeedsNoNames(t *testing.T) {
+	older := acting(count1)
+	older.actions[0].Name = "count"
+	next := func(n int, step func(string, int)) {
+		if n < 2 {
+			step("add", n+1)
+		}
+	}
+	spec := model.Spec[int]{Starts: []int{0}, Next: next, Fair: []string{"add"}}
+	refines := model.Refines("a counter", spec, func(v model.View) int { return model.StateOf[counter2](v, 1).N })
+	expect(t, rolling(t, pair(older), pair(acting(count2), refines), scenario.Rollout{}), "holds")
 }

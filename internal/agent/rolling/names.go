@@ -1,7 +1,6 @@
 package rolling
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -28,9 +27,11 @@ func (r *rollout) nameActions() error {
 			if r.Action != nil {
 				given = r.Action(id, a.Name)
 			}
-			n := naming{name: cmp.Or(given, a.Name), isRemoved: given == ""}
-			n.isUnknown = indexOf(r.newer.Sys.Node(id).Actions(), n.name) < 0
-			if n.isUnknown && n.name != a.Name {
+			n := naming{name: given, isRemoved: given == ""}
+			n.isUnknown = indexOf(r.newer.Sys.Node(id).Actions(), given) < 0
+			if n.isRemoved { // the newer version can use the name for something else
+				n.name = a.Name + " (removed)"
+			} else if n.isUnknown && given != a.Name {
 				return fmt.Errorf(`Rollout.Action renames %q of %s to %q: return an action that its newer version has, or ""`,
 					a.Name, r.older.Sys.NameOf(id), given)
 			}
@@ -43,7 +44,9 @@ func (r *rollout) nameActions() error {
 // namesReadBy returns the names of the agent's older actions that the functions of a system can get.
 func (n *node) namesReadBy(sys *model.System) []naming {
 	isObserved := sys.Observer != nil && sys.Observer.Sees(n.id)
-	hasStop := slices.ContainsFunc(sys.Properties, func(p model.Property) bool { return p.Stop != nil })
+	hasStop := slices.ContainsFunc(sys.Properties, func(p model.Property) bool {
+		return p.Stop != nil && p.Stop.Name != "" // that of a refinement has no name, and reads no move
+	})
 	if isObserved || hasStop || len(sys.Fairness) > 0 {
 		return n.r.names[n.id]
 	}

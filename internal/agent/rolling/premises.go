@@ -2,9 +2,7 @@ package rolling
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
@@ -21,12 +19,12 @@ func (n *node) Premises(sys *model.System) (clauses []string) {
 	if len(n.r.Added) > 0 {
 		clauses = append(clauses, "the older version has zero for "+printable.Enumerate(n.r.Added, "and"))
 	}
-	if removed := slices.Concat(n.states.removedFields(), n.r.messages.removedFields()); len(removed) > 0 {
-		clauses = append(clauses, "no property needs "+printable.Enumerate(removed, "or")+" of the older version, except through a view")
+	if !n.states.isTrivial() || !n.r.messages.isTrivial() {
+		clauses = append(clauses, "a field that only the older version has matters to no property, unless a view reads it")
 	}
 	for _, a := range n.namesReadBy(sys) {
 		if a.isUnknown {
-			clauses = append(clauses, fmt.Sprintf("the functions that test the names of actions are right for the removed action %q", a.name))
+			clauses = append(clauses, fmt.Sprintf("the functions that test the names of actions are right for the action %q", a.name))
 		} else {
 			clauses = append(clauses, "actions of the same name mean the same in both versions")
 		}
@@ -54,36 +52,4 @@ func (n *node) Premises(sys *model.System) (clauses []string) {
 		clauses = append(clauses, "an agent completes and syncs its writes before it changes its version")
 	}
 	return clauses
-}
-
-// removedFields names the fields of the older type that the newer type lacks, as in "Job.Owner". It
-// does not look into interfaces.
-func (l *lens) removedFields() (names []string) {
-	isVisited := map[[2]reflect.Type]bool{}
-	var visit func(older, newer reflect.Type)
-	visit = func(older, newer reflect.Type) {
-		pair := [2]reflect.Type{older, newer}
-		if older == newer || older.Kind() != newer.Kind() || isVisited[pair] {
-			return
-		}
-		isVisited[pair] = true
-		switch older.Kind() {
-		case reflect.Map:
-			visit(older.Key(), newer.Key())
-			visit(older.Elem(), newer.Elem())
-		case reflect.Pointer, reflect.Slice, reflect.Array:
-			visit(older.Elem(), newer.Elem())
-		case reflect.Struct:
-			for field := range older.Fields() {
-				kept, isKept := newer.FieldByName(field.Name)
-				if isKept {
-					visit(field.Type, kept.Type)
-				} else {
-					names = append(names, strings.TrimPrefix(older.Name()+"."+field.Name, "."))
-				}
-			}
-		}
-	}
-	visit(l.older.Type(), l.newer.Type())
-	return names
 }

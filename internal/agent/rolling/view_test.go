@@ -180,19 +180,9 @@ func TestEachTypeWithAViewedFieldNeedsAView(t *testing.T) {
 	expect(t, rolling(t, pair(acting(count1)), newer, scenario.Rollout{Views: views}), "holds")
 }
 
-func TestTheVerdictNamesTheRemovedFields(t *testing.T) {
-	type job1 struct{ ID, Owner int }
-	type job2 struct{ ID int }
-	type state1 struct {
-		Owns bool
-		Jobs [1]*job1
-		Next *state1
-	}
-	type state2 struct {
-		Jobs [1]*job2
-		Next *state2
-	}
-	older := pair(acting(func(s *state1) { s.Owns = true }))
-	newer := pair(acting(func(*state2) {}, renaming("Owns", "_")), anything)
-	expect(t, rolling(t, older, newer, scenario.Rollout{}), "holds: no property needs state1.Owns or job1.Owner of the older version")
+func TestTheVerdictSaysThatRemovedFieldsAreNotSeen(t *testing.T) {
+	type lock struct{ N, Owner int }
+	older := pair(acting(func(s *lock) { s.Owner = 1 }))
+	newer := pair(acting(count2, renaming("Owner", "_")), neverFalls)
+	expect(t, rolling(t, older, newer, scenario.Rollout{}), "holds: a field that only the older version has matters to no property")
 }

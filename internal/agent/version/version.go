@@ -9,6 +9,7 @@ package version
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/caulk-go/caulk/internal/values/canonical"
 )
@@ -78,6 +79,9 @@ const oldRemark = " (older version)"
 // OldSuffix follows the name of an older action if the newer version has another one of that name.
 // Observers get each action without it, so it must be no text that a user would put into a name.
 const OldSuffix = " (Rolling: older version)"
+
+// SeenAction returns the name of an action without OldSuffix, which merged actions can have twice.
+func SeenAction(name string) string { return strings.ReplaceAll(name, OldSuffix, "") }
 
 // Conflict is the value of a panic which says that the versions do not work together. Like any
 // panic of a handler, it is a violation that no choice of properties can turn off. It is a whole
