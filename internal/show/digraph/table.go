@@ -142,7 +142,7 @@ func (*table) font() int { return tableFont }
 func (t *table) graph() attributes {
 	width := max(captionWidth, t.width()/7)
 	if t.isLong() {
-		width = max(width, wordsWidth*3/4) // its font is larger
+		width = max(width, wordsWidth*5/6) // as wide as those words, in a font of 12 instead of 10
 	}
 	// As a spline, the arrow back of a long loop would be a bow that is wider than the page.
 	return attributes{"label": captionOf(t.Figure, width), "ranksep": "0.02", "splines": "polyline"}
