@@ -63,8 +63,9 @@ var syscallEdits = []edit{
 	{"testing/internal/testdeps/deps.go", header(`\(l \*testLog\)`, `add`), 1, onNode(`if op != "getenv" { return }; f := new(caulk.Frames); defer f.CaulkQuiet(f.CaulkQuiet(true))`)},
 
 	// What a node logs through its test is its own output, with and without -v. A failure ends the
-	// search, so its message goes to the real test.
-	{"testing/testing.go", header(`\(o \*outputWriter\)`, `Write`), 1, onNode(`return os.Stdout.Write(p)`)},
+	// search, so its message goes to the real test. In Go 1.27, Log calls write, and Write only
+	// delegates to that, so the pattern also asks for the first line of the body.
+	{"testing/testing.go", `(?m)^(func \(o \*outputWriter\) [wW]rite\(.*\{)(\n\t// o can be nil)`, 1, `${1} if caulk.CaulkOnNode() { return os.Stdout.Write(p) };${2}`},
 	{"testing/testing.go", header(`\(c \*common\)`, `(?:Error|Fatal|Skip)f?`), 6, unseen},
 
 	// Waits for sockets.
