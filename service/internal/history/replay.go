@@ -3,7 +3,6 @@ package history
 import (
 	"cmp"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/harness/bubble"
@@ -163,23 +162,15 @@ func (staleError) Unwrap() error { return ErrStale }
 // investigate finds out why a replay has deviated. Go's runtime changes the order of goroutines now and then: mostly in
 // runs that it is known to have disturbed, and in one of thousands of the others. Anything more frequent is the service's own doing.
 func (t *Table) investigate(first deviation) {
-	const runs, enough = 100, 25
 	t.Host.Processes.End()
-	var seen, undisturbed []deviation
-	for len(seen) < runs && t.err == nil {
+	var all repeats
+	for t.err == nil && all.needMore() {
 		var d deviation
 		isDisturbed := bubble.Disturbed(func() { d = t.replay(first.at.Path(), nil, false) })
-		seen = append(seen, d)
-		if !isDisturbed {
-			undisturbed = append(undisturbed, d)
-		}
+		all.add(d, isDisturbed)
+		all.isConcurrent = t.err == nil && t.live.process.Concurrent()
 	}
-	if len(undisturbed) >= enough && t.live.process.Concurrent() {
-		seen = undisturbed
-	}
-	isUsual := func(d deviation) bool {
-		return len(slices.DeleteFunc(slices.Clone(seen), func(other deviation) bool { return other == d })) <= 1
-	}
+	isUsual := all.agreeOn
 	switch {
 	case t.Retains() && (isUsual(deviation{}) || isUsual(first)): // the exception can be the doing of another process
 		t.Host.Processes.Suspect()
