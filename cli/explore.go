@@ -150,6 +150,7 @@ func showProgress(c *command.Call, o *explorer.Options, advice string) *terminal
 	meter := terminal.NewMeter(c.Stderr)
 	if c.Bool("quiet") {
 		c.Context = sweeps.WithOutput(c.Context, func(string) {})
+		o.Progress = func(explorer.Progress) {} // otherwise a slow effort prints its pace itself
 		return meter
 	}
 	c.Context = sweeps.WithOutput(c.Context, func(clause string) { meter.Note("Note: " + clause + ".") })
