@@ -27,10 +27,25 @@ func (r *repeats) needMore() bool {
 	if len(r.all) < leastRepeats {
 		return true
 	}
-	lacksUndisturbed := r.isConcurrent && len(r.undisturbed) < enoughUndisturbed
 	isGettingThem := len(r.all) < (len(r.undisturbed)+1)*leastRepeats
-	isClear := slices.ContainsFunc(r.all[:2], r.agreeOn) // at most one of the two is an exception
-	return lacksUndisturbed && isGettingThem && !isClear
+	if !r.isConcurrent || !isGettingThem {
+		return false
+	}
+	if len(r.undisturbed) < enoughUndisturbed {
+		return fewestExceptions(r.all) > 1
+	}
+	// One exception in a few replays can be the service's own doing, so more replays must decide.
+	return fewestExceptions(r.undisturbed) == 1 && len(r.undisturbed) < leastRepeats
+}
+
+// fewestExceptions returns how many results differ from the usual one. It is exact only up to 1:
+// with at most one exception, the first or the second result is the usual one.
+func fewestExceptions(results []deviation) int {
+	return min(exceptions(results, results[0]), exceptions(results, results[1]))
+}
+
+func exceptions(results []deviation, usual deviation) int {
+	return len(slices.DeleteFunc(slices.Clone(results), func(d deviation) bool { return d == usual }))
 }
 
 // agreeOn reports whether the replays that count have a result, with at most one exception.
@@ -39,6 +54,5 @@ func (r *repeats) agreeOn(d deviation) bool {
 	if r.isConcurrent && len(r.undisturbed) >= enoughUndisturbed {
 		counted = r.undisturbed
 	}
-	exceptions := slices.DeleteFunc(slices.Clone(counted), func(other deviation) bool { return other == d })
-	return len(exceptions) <= 1
+	return exceptions(counted, d) <= 1
 }
