@@ -36,7 +36,11 @@ func (r *Replay) Write(e Event) {
 	if e.Kind == Log {
 		text = "| " + text
 	}
-	if len(e.Stack) > 0 {
+	switch {
+	case len(e.Stack) == 0:
+	case e.Kind == Violation: // an assertion fails inside its library, and a replay prints no stack
+		text += "  " + Chain(e.Stack)
+	default:
 		text += "  " + e.Stack[0].String()
 	}
 	fmt.Fprintf(r.Out, "%s  %-6s  %s\n", clock(e.At), Name(e.Node), text)

@@ -97,6 +97,8 @@ func (e Event) what(width int) string {
 		return changeText(e.Change) + e.Text
 	case e.Kind == Violation: // its reason can have several lines
 		return printable.Line(strings.Join(strings.Fields(e.Text), " "))
+	case e.Kind == Log: // loggers such as zap separate their columns with tabs
+		return printable.Line(strings.ReplaceAll(e.Text, "\t", "    "))
 	case e.Kind != Message:
 		return printable.Line(e.Text)
 	case e.IsLost:
@@ -168,7 +170,7 @@ func tell(events []Event, nodes, logs int) *steps.Story {
 	last := &s.Start
 	for _, e := range events {
 		if e.Kind == Log {
-			last.Logs = append(last.Logs, steps.Log{Who: Name(e.Node), Text: printable.Line(e.Text)})
+			last.Logs = append(last.Logs, steps.Log{Who: Name(e.Node), Text: e.what(widthInStory)})
 			continue
 		}
 		step := steps.Step{Who: Name(e.Node), What: e.what(widthInStory), Stack: e.Stack, Time: e.At}

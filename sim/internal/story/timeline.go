@@ -3,7 +3,6 @@ package story
 import (
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
@@ -46,7 +45,7 @@ func (d *drawing) add(e Event) {
 	lane := laneOf(e.Node, d.nodes)
 	switch e.Kind {
 	case Log:
-		text := printable.Line(strings.ReplaceAll(e.Text, "\t", "    "))
+		text := e.what(widthInStory)
 		d.Logs = append(d.Logs, steps.TimedLog{Lane: lane, At: e.At, After: len(d.Marks), Text: text})
 	case End:
 		d.end(lane, e.At, func(s Span) bool { return s == e.Span })
