@@ -101,11 +101,15 @@ func TestControlledLongLoopInALibraryIsNoSpin(t *testing.T) {
 	loop := job("main", func(context.Context) error {
 		var g errgroup.Group
 		g.SetLimit(1)
-		done := make(chan struct{})
+		started, done := make(chan struct{}), make(chan struct{})
 		g.Go(func() error {
+			close(started)
 			<-done
 			return nil
 		})
+		// The loop takes about one time slice of Go's scheduler. A goroutine that could still run
+		// would therefore start within the loop in some replays, and after it in others.
+		<-started
 		for range 50_000 {
 			g.TryGo(func() error { return nil })
 		}
