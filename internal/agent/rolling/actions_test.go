@@ -109,13 +109,18 @@ func TestARenamedAction(t *testing.T) {
 	}}}
 	stopping := pair(acting(count2), model.Eventually("it counts", isFull).AssumingStop("steps stop", isStep))
 
-	for want, newer := range map[string]model.System{"violated: two steps": observed, "holds: actions of the same name": fair, "violated: it counts": stopping} {
+	for want, newer := range map[string]model.System{
+		"violated: two steps": observed,
+		"violated: it counts": stopping,
+		`holds: the older action "count" means the same as the newer "step"`: fair,
+	} {
 		expect(t, rolling(t, pair(older), newer, naming("step")), want)
 
 		undeclared := rolling(t, pair(older), pair(acting(count2)), scenario.Rollout{})
 		undeclared.Properties, undeclared.Observer, undeclared.Fairness = newer.Properties, newer.Observer, newer.Fairness
 		expect(t, undeclared, `error: only the older version of agent 1 has the action "count"`)
 	}
+	expect(t, rolling(t, pair(acting(count1)), fair, naming("step")), "holds: actions of the same name")
 	expect(t, rolling(t, pair(older), fair, naming("")), "violated: it counts")
 	expect(t, rolling(t, pair(older), observed, naming("")), `holds: for the action "count (removed)"`)
 	expect(t, rolling(t, pair(acting(count1)), observed, naming("")), `holds: for the action "step (removed)"`)

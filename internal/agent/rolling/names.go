@@ -14,8 +14,9 @@ import (
 // naming is the name that an older action has in the rolling system.
 type naming struct {
 	name      string
-	isUnknown bool // the newer version of the agent has no such action
-	isRemoved bool // Options.Action says so
+	older     string // the name in the older version
+	isUnknown bool   // the newer version of the agent has no such action
+	isRemoved bool   // Options.Action says so
 }
 
 // nameActions sets r.names.
@@ -27,7 +28,7 @@ func (r *rollout) nameActions() error {
 			if r.Action != nil {
 				given = r.Action(id, a.Name)
 			}
-			n := naming{name: given, isRemoved: given == ""}
+			n := naming{name: given, older: a.Name, isRemoved: given == ""}
 			n.isUnknown = indexOf(r.newer.Sys.Node(id).Actions(), given) < 0
 			if n.isRemoved { // the newer version can use the name for something else
 				n.name = a.Name + " (removed)"
@@ -51,6 +52,17 @@ func (n *node) namesReadBy(sys *model.System) []naming {
 		return n.r.names[n.id]
 	}
 	return nil
+}
+
+// premise returns what a verdict assumes if the functions of its system get this name.
+func (a naming) premise() string {
+	switch {
+	case a.isUnknown:
+		return fmt.Sprintf("the functions that test the names of actions are right for the action %q", a.name)
+	case a.name != a.older:
+		return fmt.Sprintf("the older action %q means the same as the newer %q", a.older, a.name)
+	}
+	return "actions of the same name mean the same in both versions"
 }
 
 func (n *node) Check(sys *model.System) error {

@@ -23,11 +23,7 @@ func (n *node) Premises(sys *model.System) (clauses []string) {
 		clauses = append(clauses, "a field that only the older version has matters to no property, unless a view reads it")
 	}
 	for _, a := range n.namesReadBy(sys) {
-		if a.isUnknown {
-			clauses = append(clauses, fmt.Sprintf("the functions that test the names of actions are right for the action %q", a.name))
-		} else {
-			clauses = append(clauses, "actions of the same name mean the same in both versions")
-		}
+		clauses = append(clauses, a.premise())
 	}
 	// A search converts a message only for its delivery. A node also does so for its queues.
 	if !n.r.messages.isTrivial() {
