@@ -33,6 +33,8 @@ func (t *Table) nondeterminism(d deviation) error {
 		cure = "It must not depend on package-level variables, such as a mutex or a sync.Once: create them in New. " +
 			"If a library keeps a random generator there, as for the jitter of a backoff, configure a backoff without jitter"
 	}
+	cure += ". Go's scheduler also causes this if it interrupts a goroutine that computes for 10 ms: " +
+		"make such a computation smaller in the test"
 	return fmt.Errorf("%s is not deterministic: with the same answers it first %s, and then %s. %s", who, first, then, cure)
 }
 
