@@ -29,7 +29,8 @@ func OfLasso(sys global.System, lasso *property.Lasso) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("the fair timer %s never expires in this loop, because timers wait for the messages, which never pause; "+
-		"on real nodes it does expire: let that traffic end, or check this property without %s", printable.Enumerate(starved, "or"), knob.TimersLast)}
+		"on real nodes it does expire, unless these messages keep resetting it (see Action.Awaits): "+
+		"let that traffic end, or check this property without %s", printable.Enumerate(starved, "or"), knob.TimersLast)}
 }
 
 func fairTimersHeldBack(sys global.System, state global.State) (names []string) {
