@@ -12,11 +12,23 @@ const (
 type queue[T interface{ Size() int }] struct {
 	waiting []T
 	bytes   int
+
+	// throughLarge is the number of messages up to and including the newest large one, or 0 if none
+	// is large. Without it, trim would read all of a full queue for each new message.
+	throughLarge int
 }
+
+func isLarge(size int) bool { return size > maxWaitingBytes/2 }
 
 func (q *queue[T]) insert(i int, m T) {
 	q.waiting = slices.Insert(q.waiting, i, m)
 	q.bytes += m.Size()
+	switch {
+	case i < q.throughLarge:
+		q.throughLarge++
+	case isLarge(m.Size()):
+		q.throughLarge = i + 1
+	}
 }
 
 func (q *queue[T]) take(i int) T {
@@ -24,27 +36,28 @@ func (q *queue[T]) take(i int) T {
 	copy(q.waiting[1:], q.waiting[:i])
 	clear(q.waiting[:1])
 	q.waiting, q.bytes = q.waiting[1:], q.bytes-m.Size()
+	if i < q.throughLarge {
+		q.throughLarge--
+	}
+	// If m was the newest large message, an earlier one takes its place.
+	for q.throughLarge > 0 && !isLarge(q.waiting[q.throughLarge-1].Size()) {
+		q.throughLarge--
+	}
 	return m
 }
 
 // trim drops the oldest messages while the queue is too long. The newest large message remains, and
 // its size does not count: under load, a snapshot would otherwise never get through.
 func (q *queue[T]) trim() (dropped int) {
-	if len(q.waiting) <= maxWaiting && q.bytes <= maxWaitingBytes {
-		return 0
-	}
-	large, limit := -1, maxWaitingBytes
-	for i, m := range q.waiting {
-		if m.Size() > maxWaitingBytes/2 {
-			large, limit = i, maxWaitingBytes+m.Size()
-		}
+	limit := maxWaitingBytes
+	if q.throughLarge > 0 {
+		limit += q.waiting[q.throughLarge-1].Size()
 	}
 	for ; len(q.waiting) > maxWaiting || q.bytes > limit; dropped++ {
-		if large == 0 {
+		if q.throughLarge == 1 {
 			q.take(1)
 		} else {
 			q.take(0)
-			large--
 		}
 	}
 	return dropped
