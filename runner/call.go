@@ -197,7 +197,11 @@ func submit[T any](ctx context.Context, n *Node, step tracelog.Step, durable fun
 	case v = <-result:
 	case err = <-refused:
 	case <-n.stopping.Done():
-		err = ErrStopped
+		select {
+		case v = <-result: // both cases were ready, and the outer select has chosen at random
+		default:
+			err = ErrStopped
+		}
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
