@@ -199,7 +199,9 @@ func (c *nodes) put(id model.ID, number int, key, value string) {
 func TestAStoreOfThreeNodes(t *testing.T) {
 	longtest.RequireOrRace(t)
 	before := runtime.NumGoroutine()
-	c := start(t, system(t, "mark7"), nil)
+	// Each get below has only one try. If a busy machine makes a round slower than the timer, the
+	// nodes keep taking over from each other, and answer nobody.
+	c := start(t, system(t, "mark7"), func(r *runner.Config) { r.Timer = runner.DefaultTimer })
 	for i := 1; i <= 20; i++ {
 		c.put(1, i, fmt.Sprint("k", i%3), fmt.Sprint(i))
 	}
