@@ -197,8 +197,10 @@ func submit[T any](ctx context.Context, n *Node, step tracelog.Step, durable fun
 	case v = <-result:
 	case err = <-refused:
 	case <-n.stopping.Done():
+		// If the request has ended before the stop, the outer select has chosen at random.
 		select {
-		case v = <-result: // both cases were ready, and the outer select has chosen at random
+		case v = <-result:
+		case err = <-refused:
 		default:
 			err = ErrStopped
 		}

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"testing"
 )
 
@@ -16,21 +17,43 @@ func (c lateContext) Done() <-chan struct{} {
 	return c.Context.Done()
 }
 
-// The node serves a request and ends, all before the caller begins to wait for the result.
-func TestAResultOutweighsALaterStop(t *testing.T) {
-	inRack(t, tills(t), func(r *rack) {
-		ctx := lateContext{r.t.Context(), func() { r.kill(1) }} // kill first lets the node become idle
-
-		// A select chooses at random among its ready cases, so a single round could pass by luck.
-		for round := range 30 {
-			err := r.nodes[1].Load().Input(ctx, "drop in")
-			if err != nil {
-				r.t.Fatalf("round %d: %v", round, err)
-			}
-			if r.nodes[1].Load() != nil {
-				r.t.Fatal("the node was not killed during the request")
-			}
-			r.start(1)
+// withLateCallers lets node 1 handle each request and end, all before the caller begins to wait.
+// A select chooses at random among its ready cases, so a single round could pass by luck.
+func (r *rack) withLateCallers(request func(ctx context.Context, n *Node)) {
+	ctx := lateContext{r.t.Context(), func() { r.kill(1) }} // kill first lets the node become idle
+	for range 30 {
+		request(ctx, r.nodes[1].Load())
+		if r.nodes[1].Load() != nil {
+			r.t.Fatal("the node was not killed during the request")
 		}
+		r.start(1)
+	}
+}
+
+func TestAReplyOutweighsALaterStop(t *testing.T) {
+	inRack(t, tills(t), func(r *rack) {
+		var total coin
+		r.withLateCallers(func(ctx context.Context, n *Node) {
+			total++
+			reply, err := n.Call(ctx, coin(1))
+			if err != nil || reply != total {
+				r.t.Fatalf("got %v, %v, want %d", reply, err, total)
+			}
+		})
+	})
+}
+
+func TestARefusalOutweighsALaterStop(t *testing.T) {
+	inRack(t, tills(t), func(r *rack) {
+		_, err := r.nodes[1].Load().Call(r.t.Context(), coin(5000)) // fills the till
+		if err != nil {
+			r.t.Fatal(err)
+		}
+		r.withLateCallers(func(ctx context.Context, n *Node) {
+			err := n.Input(ctx, "drop in")
+			if !errors.Is(err, ErrDisabled) {
+				r.t.Fatalf("got %v, want ErrDisabled", err)
+			}
+		})
 	})
 }

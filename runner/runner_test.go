@@ -196,6 +196,19 @@ func (c *nodes) put(id model.ID, number int, key, value string) {
 	c.t.Fatalf("nobody puts %s", value)
 }
 
+// get repeats a get at one node until it succeeds.
+func (c *nodes) get(id model.ID, key string) string {
+	c.t.Helper()
+	for range 50 {
+		status, answer := c.ask(id, "GET", "/get?key="+key, nil)
+		if status == 200 {
+			return fmt.Sprint(answer["value"])
+		}
+	}
+	c.t.Fatalf("agent %d answers no get of %s", id, key)
+	return ""
+}
+
 func TestAStoreOfThreeNodes(t *testing.T) {
 	longtest.RequireOrRace(t)
 	before := runtime.NumGoroutine()
@@ -249,14 +262,8 @@ func TestNothingAcknowledgedIsLost(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.begin(id, nil)
-		for range 50 {
-			status, answer := c.ask(id, "GET", "/get?key=k", nil)
-			if status == 200 {
-				if answer["value"] != fmt.Sprint(number) {
-					t.Fatalf("after %d was put, agent %d reads %v", number, id, answer)
-				}
-				break
-			}
+		if value := c.get(id, "k"); value != fmt.Sprint(number) {
+			t.Fatalf("after %d was put, agent %d reads %q", number, id, value)
 		}
 	}
 	c.stop()
