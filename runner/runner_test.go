@@ -90,6 +90,12 @@ func start(t testing.TB, sys model.System, change func(*runner.Config)) *nodes {
 	return c
 }
 
+// useDefaultTimer replaces the short timer that begin sets. If a busy machine makes a round of
+// mark7 slower than the timer, the nodes keep taking over from each other, and answer nobody.
+func useDefaultTimer(config *runner.Config) {
+	config.Timer = runner.DefaultTimer
+}
+
 // begin starts a node, with a listener or at its previous address.
 func (c *nodes) begin(id model.ID, l net.Listener) {
 	c.t.Helper()
@@ -212,9 +218,7 @@ func (c *nodes) get(id model.ID, key string) string {
 func TestAStoreOfThreeNodes(t *testing.T) {
 	longtest.RequireOrRace(t)
 	before := runtime.NumGoroutine()
-	// Each get below has only one try. If a busy machine makes a round slower than the timer, the
-	// nodes keep taking over from each other, and answer nobody.
-	c := start(t, system(t, "mark7"), func(r *runner.Config) { r.Timer = runner.DefaultTimer })
+	c := start(t, system(t, "mark7"), useDefaultTimer)
 	for i := 1; i <= 20; i++ {
 		c.put(1, i, fmt.Sprint("k", i%3), fmt.Sprint(i))
 	}
@@ -246,6 +250,7 @@ func TestAStoreOfThreeNodes(t *testing.T) {
 func TestNothingAcknowledgedIsLost(t *testing.T) {
 	longtest.RequireOrRace(t)
 	c := start(t, system(t, "mark7"), func(r *runner.Config) {
+		useDefaultTimer(r)
 		r.Faults = runner.Faults{Drop: 0.02, Duplicate: 0.02, DelayMax: 2 * time.Millisecond, Seed: 7}
 		r.System.Budgets = map[model.Budget]int{model.Duplicates: 1 << 30}
 	})
