@@ -1,6 +1,7 @@
 package bubble
 
 import (
+	"runtime"
 	"runtime/metrics"
 	"time"
 	_ "unsafe" // for go:linkname
@@ -21,8 +22,12 @@ var writeBarrier struct {
 }
 
 // Disturbed calls a function outside of all bubbles, and reports whether the runtime can have changed the order of
-// goroutines in those that it runs.
+// goroutines in those that it runs. It first lets a running garbage collection finish.
 func Disturbed(f func()) bool {
+	// The marking of a large heap can outlast hundreds of calls, and would disturb them all.
+	if writeBarrier.enabled {
+		runtime.GC()
+	}
 	began := time.Now()
 	before := collections()
 	f()
