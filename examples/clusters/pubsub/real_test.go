@@ -66,9 +66,15 @@ func TestEarlyDialWithoutSimulation(t *testing.T) {
 	if !isHeard(false) {
 		t.Error("a host that dials after the start gets no messages")
 	}
-	if isHeard(true) {
-		t.Error("a host that dials during the start gets messages, so this release has no such bug")
+	// On a busy machine, a second race hides the bug in about one attempt of twenty: the starting
+	// host pushes its identify message to the dialer, which then learns of that host's pubsub.
+	const attempts = 10
+	for range attempts {
+		if !isHeard(true) {
+			return
+		}
 	}
+	t.Error("a host that dials during the start gets messages, so this release has no such bug")
 }
 
 func startReal(t *testing.T, number int, options ...libp2p.Option) *subscriber {
