@@ -75,12 +75,12 @@ func TestReleasedTests(t *testing.T) {
 			compare := func(runner, dir string) {
 				name := runner + ":" + strings.ReplaceAll(dir, "/", ":")
 				reasons := listed.take(name + " ")
-				hanging := slices.Sorted(maps.Keys(reasons.take("skip ")))
+				skipped := slices.Sorted(maps.Keys(reasons.take("skip ")))
 				minimum := minimums[name]
 				delete(minimums, name)
 				t.Run(name, func(t *testing.T) {
 					s := subject{now, t, filepath.Join(user.dir, dir)}
-					changed, count := s.differences(old, user.dir, runner, hanging)
+					changed, count := s.differences(old, user.dir, runner, skipped)
 					total.add(count)
 					if count.dropped > 0 {
 						count.print(release + "/" + name)
