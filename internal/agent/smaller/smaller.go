@@ -94,8 +94,11 @@ func New(sys *model.System, algorithm *model.Algorithm, reach Reach) (*Space, er
 	for _, b := range model.AllBudgets() {
 		limit, isLimited := sys.Budgets[b]
 		least := 0
-		if b == model.Timeouts {
-			least = 1 // without any, most algorithms do nothing
+		switch b {
+		case model.Timeouts: // without any, most algorithms do nothing
+			least = 1
+		case model.Upgrades: // without any, a rolling system is only the older version
+			least = 1
 		}
 		switch {
 		case isLimited:
