@@ -9,13 +9,14 @@ import (
 	"github.com/caulk-go/caulk/scenario"
 )
 
-func TestRollout(t *testing.T) {
-	must := func(sys model.System, err error) model.System {
-		if err != nil {
-			t.Fatal(err)
-		}
-		return sys
+func must(sys model.System, err error) model.System {
+	if err != nil {
+		panic(err)
 	}
+	return sys
+}
+
+func TestRollout(t *testing.T) {
 	old := must(v1.Algorithm.System(model.Config{}))
 	off := must(Algorithm.System(model.Config{}))
 	on := must(Algorithm.System(model.Config{Params: map[string]int{"footer": 1}}))
@@ -27,4 +28,33 @@ func TestRollout(t *testing.T) {
 		{Name: "switch on", System: must(scenario.Rolling(off, on, rollout)), Want: holds},
 		{Name: "too early", System: must(scenario.Rolling(old, on, rollout)), Want: scenario.Want{Verdict: explorer.Violated, Property: "no panic"}},
 	})
+}
+
+func TestUpgradedNodesPublish(t *testing.T) {
+	old := must(v1.Algorithm.System(model.Config{}))
+	off := must(Algorithm.System(model.Config{}))
+
+	rollout := scenario.Rollout{Outside: []string{"site", "editor"}, Added: []string{"Page.Footer"}}
+	sys := must(scenario.Rolling(old, off, rollout))
+	sys.Budgets[model.Rollbacks] = 0
+
+	// The observer counts the upgrades that come before any other move.
+	type early struct {
+		Upgrades int
+		IsOver   bool
+	}
+	sys.Observer = model.Observe(early{}, func(s early, e model.Event) early {
+		switch {
+		case s.IsOver, e.Move.Kind == model.Beginning:
+		case e.Move.Action == "is upgraded":
+			s.Upgrades++
+		default:
+			s.IsOver = true
+		}
+		return s
+	})
+	sys.Properties = []model.Property{model.Sometimes("new nodes publish a page", func(v model.View) bool {
+		return model.ObserverOf[early](v).Upgrades == 3 && model.StateOf[Desk](v, DeskID).Published > 0
+	})}
+	scenario.Run(t, []scenario.Case{{Name: "after", System: sys, Want: scenario.Want{Verdict: explorer.Holds}}})
 }

@@ -24,7 +24,7 @@ func TestTheCommandsOfTheTutorial(t *testing.T) {
 
 func TestTheCommandsOfTheUpgrade(t *testing.T) {
 	out := runPage(t, "upgrade.md")
-	for _, want := range []string{"--- PASS: TestRollout (", "version 1\nversion 2\nversion 3\nversion 4\nversion 5\nversion 6\n"} {
+	for _, want := range []string{"--- PASS: TestRollout (", "--- PASS: TestUpgradedNodesPublish (", "version 1\nversion 2\nversion 3\nversion 4\nversion 5\nversion 6\n"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the output lacks %q:\n%s", want, out)
 		}
