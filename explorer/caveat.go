@@ -39,6 +39,7 @@ const (
 	CaveatIdleObserver   CaveatKind = "idle-observer"   // the observer has recorded nothing
 	CaveatHalt           CaveatKind = "halt"            // an agent halts, and nothing was explored from there
 	CaveatPlainGo        CaveatKind = "plain-go"        // runs as plain Go differ from those of the search, whose handlers get copies
+	CaveatOtherVersion   CaveatKind = "other-version"   // in a rolling upgrade, the versions disagree about a message of or to a client
 
 	// About a sample.
 	CaveatIdleMessages     CaveatKind = "idle-messages"     // no message has changed anything
@@ -65,7 +66,9 @@ func caveatsOf(decided []verdict.Caveat) (caveats []Caveat) {
 // mergeCaveats combines the caveats of a report with those of another shard. Most say that something has never happened, which
 // must be so in both. The others say that something has.
 func (r *Report) mergeCaveats(shard *Report) {
-	isOfEvent := func(c Caveat) bool { return c.Kind == CaveatHalt || c.Kind == CaveatPlainGo }
+	isOfEvent := func(c Caveat) bool {
+		return c.Kind == CaveatHalt || c.Kind == CaveatPlainGo || c.Kind == CaveatOtherVersion
+	}
 	r.Caveats = slices.DeleteFunc(r.Caveats, func(c Caveat) bool { return !isOfEvent(c) && !slices.Contains(shard.Caveats, c) })
 	for _, c := range shard.Caveats {
 		if isOfEvent(c) && !slices.Contains(r.Caveats, c) {

@@ -109,7 +109,7 @@ func (m Move) seen() Move {
 func (e Event) seen() Event {
 	e.Move = e.Move.seen()
 	e.Before, e.After = version.Seen(e.Before), version.Seen(e.After)
-	if slices.ContainsFunc(e.Sent, func(m Message[any]) bool { return version.IsOld(m.Body) }) {
+	if slices.ContainsFunc(e.Sent, func(m Message[any]) bool { return version.IsWrapped(m.Body) }) {
 		e.Sent = slices.Clone(e.Sent)
 		for i := range e.Sent {
 			e.Sent[i].Body = version.Seen(e.Sent[i].Body)

@@ -118,10 +118,22 @@ func (s *Stepper) read(what string, before, after State, f func(before, after mo
 // one state to another, in the system's order. A move that changes neither an agent nor the
 // observer violates none. If before is the zero State, after is a start, which can violate a property from model.Refines.
 func (s *Stepper) StepFailures(before, after State) []Failure {
-	if slices.Equal(before.locals, after.locals) && before.memory == after.memory {
+	if s.agentsLookAlike(before, after) && before.memory == after.memory {
 		return nil
 	}
 	return s.violations(before, after, func(k model.PropertyKind) bool { return k == model.KindStep })
+}
+
+// agentsLookAlike reports whether all agents are the same in two states. In a rolling upgrade, only
+// what properties see of them counts.
+func (s *Stepper) agentsLookAlike(a, b State) bool {
+	if a.IsZero() || s.sys.Agents[0].Versions() == nil {
+		return slices.Equal(a.locals, b.locals)
+	}
+	return !slices.ContainsFunc(s.sys.Population(), func(id model.ID) bool {
+		x, y := a.Local(id), b.Local(id)
+		return x != y && s.call.Appearance(id, x) != s.call.Appearance(id, y)
+	})
 }
 
 // EndFailures returns the at-end properties that are violated, panic or time out, in the system's

@@ -207,6 +207,7 @@ func (t *Table) appendTransitions(list []Transition, agent int, before uint32, m
 		tr := Transition{Next: next}
 		tr.Effect = t.effects.get(t, o, sent)
 		tr.Number = t.Observer.number(&tr, agent, before, message)
+		t.Versions.addTransition(t, agent, message, tr)
 		t.bytes += 4*len(tr.Sent) + int(unsafe.Sizeof(tr))
 		list = append(list, tr)
 	}
@@ -248,6 +249,7 @@ func (t *Table) state(agent int, o *call.Outcome, hash uint32) (uint32, error) {
 		a.labels = append(a.labels, traits.Label)
 	}
 	t.AnyHalted = t.AnyHalted || traits.Halted
+	t.Versions.addState(t, agent, uint32(n))
 	return uint32(n), nil
 }
 

@@ -28,6 +28,7 @@ type Table struct {
 	Queues    []Queue        // of an ordered network, in order of discovery
 	Log       *Log           // or nil
 	Orbits    Orbits         // nil without symmetry
+	Versions  *Versions      // nil unless the system is a rolling upgrade
 	Asked     *Asked
 
 	// Conditions contains what an own move can need: the Budgets and then, with an Environment, that timers can
@@ -153,6 +154,7 @@ func (t *Table) Loses(agent, message int, tr *Transition, from, to model.ID) boo
 func NewTable(sys *model.System, caller *call.Caller) *Table {
 	t := &Table{Model: sys, Caller: caller, Agents: make([]Agent, len(sys.Agents)), messages: map[call.Envelope]uint32{}, queues: map[ends]int{}, effects: effects{}}
 	t.Asked = &Asked{}
+	t.Versions = newVersions(sys)
 	for _, b := range model.AllBudgets() {
 		if _, limited := sys.Budgets[b]; limited {
 			t.Budgets = append(t.Budgets, b)

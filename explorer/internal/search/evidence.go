@@ -17,6 +17,7 @@ type Evidence struct {
 	HasEffect   bool              // a message has changed something or, in a system without deliveries, an action
 	HasRecorded bool              // the observer has changed
 	HasHalted   bool              // an agent has halted
+	Rollout     Rollout
 
 	// sentByTimers contains the kinds of messages that timers have sent. It is nil if only the table
 	// can tell, which also has the expiries that never happen. Add leaves it out.
@@ -27,6 +28,7 @@ type Evidence struct {
 func (s *Search) Evidence() Evidence {
 	e := s.EvidenceSoFar()
 	e.Expired, e.sentByTimers = s.expiredTimers()
+	e.Rollout = s.Rollout()
 	return e
 }
 
@@ -73,4 +75,5 @@ func (e *Evidence) Add(other Evidence) {
 	e.HasEffect = e.HasEffect || other.HasEffect
 	e.HasRecorded = e.HasRecorded || other.HasRecorded
 	e.HasHalted = e.HasHalted || other.HasHalted
+	e.Rollout.Add(other.Rollout)
 }

@@ -36,6 +36,7 @@ const (
 	IdleObserver     Kind = "idle-observer"
 	Halt             Kind = "halt"
 	PlainGo          Kind = "plain-go"
+	OtherVersion     Kind = "other-version"
 	IdleMessages     Kind = "idle-messages"
 	Unreached        Kind = "unreached"
 	UnprovedLiveness Kind = "unproved-liveness"
@@ -196,7 +197,7 @@ func (j *judge) checkSystem() {
 	if len(e.Prevented()) > 0 && !e.PreventsAll() {
 		j.addUnexercised(PreventedFault, preventedText(e.Evidence), "weaken them, add agents, or do not allow that fault")
 	}
-	j.checkUpgrades()
+	j.checkRollout()
 	j.checkTimers()
 	j.checkActions()
 	if sys.Observer != nil && !e.HasRecorded {
@@ -208,17 +209,6 @@ func (j *judge) checkSystem() {
 	}
 	if j.Verdict == Holds && !j.found.IsActive {
 		j.add(IdleMessages, "", "%s: %s", IdleText, idleCure)
-	}
-}
-
-// checkUpgrades adds a caveat if the assumptions have excluded an upgrade. They are evaluated after
-// its migration, so they can exclude it just because that is wrong.
-func (j *judge) checkUpgrades() {
-	const switches = property.FaultSet(1<<model.Upgrades | 1<<model.Rollbacks)
-	isProvedWithout := j.IsByProof && slices.Contains(j.proof.Unchecked, model.Upgrades)
-	if j.Evidence.Excluded&j.Evidence.Permitted&switches != 0 && !isProvedWithout {
-		j.add(PreventedFault, "", "the assumptions prevent some upgrades or rollbacks, and so can hide a migration that breaks them: "+
-			"remove them, unless your rollout waits for them")
 	}
 }
 

@@ -77,6 +77,13 @@ func (m *Machine) TryRestart(at tracelog.Point, migrated []byte) error {
 	return m.checkPersisted(at.Agent, migrated, o.After)
 }
 
+// UnpersistedError says that the next write would lose a field of a stored state.
+type UnpersistedError struct{ Field string }
+
+func (e UnpersistedError) Error() string {
+	return fmt.Sprintf(`the field %s has a value, but Persist does not keep it: persist it, or add a model.Migration that renames it to "_"`, e.Field)
+}
+
 // checkPersisted returns an error if a field of a migrated state has a value, also after the restart, that the
 // next write would lose.
 func (m *Machine) checkPersisted(id model.ID, migrated, restarted []byte) error {
@@ -87,7 +94,7 @@ func (m *Machine) checkPersisted(id model.ID, migrated, restarted []byte) error 
 	}
 	for _, name := range before {
 		if slices.Contains(after, name) {
-			return fmt.Errorf(`the field %s has a value, but Persist does not keep it: persist it, or add a model.Migration that renames it to "_"`, name)
+			return UnpersistedError{name}
 		}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package rolling
 
 import (
+	"errors"
 	"fmt"
 	"reflect"
 
@@ -19,7 +20,7 @@ func (n *node) Switch(state any, incarnation int) (disk any, hasDisk, isPossible
 	}
 	err := n.checkIdentity(from, to)
 	if err == nil && from.Persists() {
-		disk, err = n.migrate(from, to, from.Persist(own), incarnation)
+		disk, _, err = n.migrate(from, to, from.Persist(own), incarnation)
 	}
 	if err != nil && from.isOld {
 		panic(version.Conflict(fmt.Sprintf("%s cannot be upgraded: %v", n.name(), err)))
@@ -42,41 +43,72 @@ func (n *node) checkIdentity(from, to *side) error {
 	return nil
 }
 
-// migrate returns a disk of one version as the other one reads it.
-func (n *node) migrate(from, to *side, kept any, incarnation int) (any, error) {
+// migrate returns a disk of one version as the other one reads it. ifRenamed is why a node would
+// refuse it if a type of the state had another name or package in each real build, or nil.
+func (n *node) migrate(from, to *side, kept any, incarnation int) (disk any, ifRenamed, err error) {
 	encoder, m := from.release.encoders.States[n.id-1], to.release.Machine
 	stored := encode(encoder, kept)
 	description := machine.Description{Migrations: from.release.Migrations(n.id), Schema: encoder.Schema()}
 	migrated, err := m.Migrate(n.id, stored, from.release.StateTypes[n.id-1], description)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if n.noticesChange(to) {
-		if err := m.TryRestart(tracelog.Point{Agent: n.id, Incarnation: incarnation}, migrated); err != nil {
-			return nil, err
-		}
+		err = m.TryRestart(tracelog.Point{Agent: n.id, Incarnation: incarnation}, migrated)
 	}
-	disk, err := m.State(n.id, migrated)
+	// The other causes of a refusal also end a node that restarts without this trial.
+	if _, isUnpersisted := errors.AsType[machine.UnpersistedError](err); isUnpersisted && n.DiffersOnlyInNames() {
+		ifRenamed, err = err, nil
+	}
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return n.wrap(to, disk), nil
+	disk, err = m.State(n.id, migrated)
+	if err != nil {
+		return nil, nil, err
+	}
+	return n.wrap(to, disk), ifRenamed, nil
 }
 
-// noticesChange reports whether a node sees that another version has written its disk, and so tries
-// a restart before it accepts it. The name of a package is enough for that. A test needs two
-// packages where real builds can have one, so both cases must be covered: an upgrade fails if it
-// does in either, and a rollback happens if it does in either.
+// noticesChange reports whether a node can see that another version has written its disk, and so
+// tries a restart before it accepts it. The name of a package is enough for that. A test needs two
+// packages where real builds can have one, so a rollback happens if it does with one.
 func (n *node) noticesChange(to *side) bool {
 	older, newer := n.r.older, n.r.newer
-	isSameNode := machine.SameNode(older.identity(n.id), newer.identity(n.id)) == nil
-	if !to.Persists() || !isSameNode || older.Migrations(n.id) != newer.Migrations(n.id) {
+	if !to.Persists() || !n.isSameNode() {
 		return true
 	}
 	if to.isOld {
 		return !reflect.DeepEqual(older.shapes[n.id-1], newer.shapes[n.id-1])
 	}
 	return older.StateTypes[n.id-1] != newer.StateTypes[n.id-1]
+}
+
+// isSameNode reports whether both versions have the same identity and number of migrations.
+func (n *node) isSameNode() bool {
+	older, newer := n.r.older, n.r.newer
+	return machine.SameNode(older.identity(n.id), newer.identity(n.id)) == nil && older.Migrations(n.id) == newer.Migrations(n.id)
+}
+
+// DiffersOnlyInNames reports whether a node could tell the disks of the two versions apart only by
+// the names and packages of their types.
+func (n *node) DiffersOnlyInNames() bool {
+	older, newer := n.r.older, n.r.newer
+	haveDisks := n.first.Persists() && n.newer.Persists()
+	if !haveDisks || !n.isSameNode() || older.StateTypes[n.id-1] == newer.StateTypes[n.id-1] {
+		return false
+	}
+	return older.States[n.id-1].Schema().SameButForNames(newer.States[n.id-1].Schema())
+}
+
+// OfUpgrade implements version.Agent.
+func (n *node) OfUpgrade(state any, incarnation int) version.Remark {
+	_, ifRenamed, _ := n.migrate(n.first, n.newer, n.first.Persist(version.Own(state)), incarnation)
+	if ifRenamed == nil {
+		return version.Remark{}
+	}
+	return version.Remark{Text: fmt.Sprintf("the real builds keep the name and the package of %s and of the types in it, "+
+		"or else a node refuses the upgrade, because Persist no longer keeps a field", n.StateType().Name())}
 }
 
 // The other methods are for the faults within one version. A version without a disk restarts as a

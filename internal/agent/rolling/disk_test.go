@@ -3,6 +3,7 @@ package rolling_test
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -19,8 +20,8 @@ func TestUpgradesThatANodeRefuses(t *testing.T) {
 		}
 		return counter2(s), nil
 	}}
-	forgetful := acting(count2)
-	forgetful.persist = func(counter2) counter2 { return counter2{} }
+	forgetful := acting(func(*longer) {})
+	forgetful.persist = func(longer) longer { return longer{} }
 	tolerant := acting(count2)
 	tolerant.upgrade.Compatible = func(_, _ model.Identity) bool { return true }
 	withLimit := func(sys model.System) model.System {
@@ -38,6 +39,27 @@ func TestUpgradesThatANodeRefuses(t *testing.T) {
 		newer.Properties = []model.Property{anything}
 		expect(t, rolling(t, pair(acting(count1)), newer, scenario.Rollout{}), "violated: "+want)
 	}
+}
+
+// A node examines its disk only if its types have changed, and the copy of the older type has
+// another name in any test.
+func TestAFieldLeavesTheDisk(t *testing.T) {
+	const premise = "the real builds keep the name and the package of counter2"
+	forgetful := acting(count2)
+	forgetful.persist = func(counter2) counter2 { return counter2{} }
+	older, newer := pair(acting(count1)), pair(forgetful, anything)
+	expect(t, rolling(t, older, newer, scenario.Rollout{}), "holds: "+premise)
+
+	r := expect(t, rolling(t, older, pair(acting(count2), anything), scenario.Rollout{}), "holds")
+	if slices.ContainsFunc(r.Assumptions, func(a string) bool { return strings.Contains(a, premise) }) {
+		t.Errorf("no field leaves the disk, but the verdict assumes %q", r.Assumptions)
+	}
+
+	// With one more type for interfaces, a node notices the upgrade whatever the names are.
+	older.Values, newer.Values = []any{hello{}}, []any{hello{}}
+	expect(t, rolling(t, older, newer, scenario.Rollout{}), "holds: "+premise)
+	newer.Values = append(newer.Values, plain{})
+	expect(t, rolling(t, older, newer, scenario.Rollout{}), "violated: Persist does not keep it")
 }
 
 func TestTheIdentityHasTheDeployedParameters(t *testing.T) {

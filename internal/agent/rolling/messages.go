@@ -31,30 +31,61 @@ func (r *rollout) inFlight(body any) any {
 	return converted
 }
 
-// arrived returns a message in flight as one version of its receiver gets it. It panics where a
-// node would drop the message.
-func (n *node) arrived(s *side, m model.Message[any]) model.Message[any] {
-	from, body := n.r.newer, version.Own(m.Body)
-	if version.IsOld(m.Body) {
-		from = n.r.older
+// convert returns a message in flight as the version that has not sent it gets it from a peer.
+func (r *rollout) convert(body any) (any, error) {
+	from, to := r.newer, r.older
+	if version.IsOld(body) {
+		from, to = r.older, r.newer
 	}
-	m.Body = body
-	if from == s.release || n.r.messages.isTrivial() {
-		return m
+	if r.messages.isTrivial() {
+		return version.Own(body), nil
 	}
-	_, converted, err := s.release.ConvertBody(from.schema, encode(from.encoders.Body, body))
+	_, converted, err := to.ConvertBody(from.schema, encode(from.encoders.Body, version.Own(body)))
+	return converted, err
+}
+
+// misfit returns why the version that has not sent a message in flight cannot take it, or nil.
+func (r *rollout) misfit(body any) error {
+	_, err := r.convert(body)
+	return err
+}
+
+// arrived returns a message in flight as one version of its receiver gets it. It returns false if
+// that version gets nothing, and panics where a node would drop the message.
+func (n *node) arrived(s *side, m model.Message[any]) (_ model.Message[any], exists bool) {
+	if version.IsOld(m.Body) == s.isOld {
+		m.Body = version.Own(m.Body)
+		return m, true
+	}
+	body, misfit := n.r.convert(m.Body)
+	exists = true
 	switch {
-	case err != nil && !n.first.isOld: // a real player has the version of its node, so this need not fail there
-		panic(version.Refusal(fmt.Sprintf("a stand-in has only the newer version, which cannot take this message, because %v: "+
-			"keep that in the newer type until no node has the older one", err)))
-	case err != nil:
-		panic(version.Conflict(fmt.Sprintf("the %s version of %s cannot take the message %s: %v", s.release.name, n.name(), model.MessageKind(body), err)))
-	case m.From == 0 && !hidesSender(converted):
+	case misfit == nil:
+	case n.r.isStandIn(n.id):
+		body = n.forStandIn(m.Body.(version.Old), misfit)
+	case n.r.isStandIn(m.From):
+		body, exists = n.fromOutside(m, misfit)
+	default:
+		panic(version.Conflict(fmt.Sprintf("the %s version of %s cannot take the message %s: %v", s.release.name, n.name(), model.MessageKind(m.Body), misfit)))
+	}
+	if m.From == 0 && !hidesSender(body) {
 		panic(version.Refusal("only the newer version of this message is Anonymous, and a search has no sender for the older one: " +
 			"give the method HidesSender to both, or to neither"))
 	}
-	m.Body = converted
-	return m
+	m.Body = body
+	return m, exists
+}
+
+// KindOf implements version.Agent.
+func (n *node) KindOf(body any) (kind string) {
+	kind = model.MessageKind(body)
+	defer func() { _ = recover() }() // Kind is user code, and the search may never have called it for the newer value
+	if version.IsOld(body) {
+		if newer, err := n.r.convert(body); err == nil {
+			kind = model.MessageKind(newer)
+		}
+	}
+	return kind
 }
 
 func hidesSender(body any) bool {

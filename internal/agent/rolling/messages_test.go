@@ -82,14 +82,6 @@ func TestUserCodeSeesOldMessagesInTheNewerType(t *testing.T) {
 	check(note1{Legacy: 7}, scenario.Rollout{Added: added, Views: views}, "violated: in flight: it is wrong")
 }
 
-func TestAStandInThatCannotTakeAMessageIsNoViolation(t *testing.T) {
-	older, newer := sending(note1{Legacy: 1}, peer), sending(note2{}, peer)
-	for _, sys := range []model.System{older, newer} {
-		sys.Agents[1] = model.Named("hook", sys.Agents[1])
-	}
-	expect(t, rolling(t, older, newer, scenario.Rollout{Outside: []string{"hook"}}), "error: a stand-in has only the newer version")
-}
-
 func TestAnOldMessageKeepsItsSenderAmongOldAgents(t *testing.T) {
 	sys := rolling(t, sending(counter1{}, peer), sending(faceless{}, itself), scenario.Rollout{})
 	expect(t, sys, "holds")

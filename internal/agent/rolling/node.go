@@ -27,6 +27,8 @@ type node struct {
 	pool    *choice.Pool // nil if neither version makes choices
 }
 
+var _ version.Agent = (*node)(nil)
+
 // side is one version of an agent.
 type side struct {
 	model.Node
@@ -93,9 +95,12 @@ func (n *node) wrap(s *side, state any) any {
 func (n *node) result(s *side, r model.Result) model.Result {
 	r.State = n.wrap(s, r.State)
 	r.Timing = s.timing(r.Timing)
-	if s.isOld {
-		for i := range r.Sent {
-			r.Sent[i].Body = n.r.inFlight(r.Sent[i].Body)
+	for i, m := range r.Sent {
+		switch {
+		case s.isOld:
+			r.Sent[i].Body = n.r.inFlight(m.Body)
+		case n.r.isStandIn(n.id):
+			r.Sent[i].Body = n.r.fromStandIn(m.Body)
 		}
 	}
 	return r
@@ -138,12 +143,20 @@ func (n *node) Start(state any, value string) model.Result {
 
 func (n *node) Accepts(state any, m model.Message[any]) bool {
 	s, own := n.open(state)
-	return !s.CanRefuse() || s.Accepts(own, n.arrived(s, m))
+	if !s.CanRefuse() {
+		return true
+	}
+	m, exists := n.arrived(s, m)
+	return !exists || s.Accepts(own, m)
 }
 
 func (n *node) Receive(state any, m model.Message[any]) model.Result {
 	s, own := n.open(state)
-	return n.result(s, s.Receive(own, n.arrived(s, m)))
+	m, exists := n.arrived(s, m)
+	if !exists {
+		return model.Result{State: state}
+	}
+	return n.result(s, s.Receive(own, m))
 }
 
 func (n *node) Halted(state any) bool {

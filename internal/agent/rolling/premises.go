@@ -8,6 +8,14 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
+// OlderProperties implements version.Agent.
+func (n *node) OlderProperties() (names []string) {
+	for _, p := range n.r.older.Sys.Properties {
+		names = append(names, p.Name)
+	}
+	return names
+}
+
 func (n *node) Premises(sys *model.System) (clauses []string) {
 	if !n.first.isOld {
 		return []string{fmt.Sprintf("the stand-in %s behaves as in the newer version from the start", n.Role())}

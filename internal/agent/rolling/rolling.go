@@ -3,7 +3,8 @@
 // Each agent of that system calls the handlers of one version or the other, depending on its state
 // (node.go). Whatever passes between the versions takes the way that it takes on real nodes: disks
 // through the migrations of package machine (disk.go), and messages through its conversion
-// (messages.go). What properties see of an old agent passes through neither (view.go).
+// (messages.go). What properties see of an old agent passes through neither (view.go), nor does
+// what a node exchanges with the outside world (standins.go).
 package rolling
 
 import (
@@ -14,6 +15,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/internal/agent/version"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
@@ -31,6 +33,7 @@ type rollout struct {
 	Options
 	older, newer *release
 	messages     *lens
+	parts        []version.Part        // by agent
 	names        map[model.ID][]naming // of the older actions, in their order
 }
 
@@ -89,6 +92,7 @@ func newRollout(older, newer model.System, o Options) (*rollout, error) {
 	if err := cmp.Or(r.checkSettings(), r.checkViews()); err != nil {
 		return nil, err
 	}
+	r.parts = partsOf(to)
 	r.messages = r.newLens(from.encoders.Body, to.Body)
 	err := r.nameActions()
 	return r, err

@@ -26,6 +26,19 @@ type Old struct {
 // Wrapped is for package canonical. A replay needs the remark to tell equal messages apart.
 func (o Old) Wrapped() canonical.Wrapped { return canonical.Wrapped{Value: o.Value, Remark: oldRemark} }
 
+// Signed is a message body of the newer version whose sender a search keeps, although the body is
+// model.Anonymous.
+type Signed struct{ Value any }
+
+// Wrapped is for package canonical.
+func (s Signed) Wrapped() canonical.Wrapped { return canonical.Wrapped{Value: s.Value} }
+
+// IsWrapped reports whether a value is an Old or a Signed.
+func IsWrapped(v any) bool {
+	_, isSigned := v.(Signed)
+	return isSigned || IsOld(v)
+}
+
 // IsOld reports whether a value is of the older version.
 func IsOld(v any) bool {
 	_, isOld := v.(Old)
@@ -34,8 +47,11 @@ func IsOld(v any) bool {
 
 // Own returns a value in the type of its own version.
 func Own(v any) any {
-	if o, isOld := v.(Old); isOld {
-		return o.Value
+	switch wrapped := v.(type) {
+	case Old:
+		return wrapped.Value
+	case Signed:
+		return wrapped.Value
 	}
 	return v
 }
@@ -45,7 +61,7 @@ func Own(v any) any {
 func Seen(v any) any {
 	o, isOld := v.(Old)
 	if !isOld {
-		return v
+		return Own(v)
 	}
 	if o.Lacks != "" {
 		panic(Refusal(fmt.Sprintf("it gets a %T of the older version, which does not supply %s: "+

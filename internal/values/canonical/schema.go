@@ -241,9 +241,28 @@ func (s *shape) hasElem() bool {
 // SameEncoding reports whether two schemas differ only in the names of fields, and have no
 // interfaces.
 func (s *Schema) SameEncoding(other *Schema) bool {
+	same := s.comparer(other, func(member, member) bool { return true })
+	return !s.HasInterfaces() && same(0, 0)
+}
+
+// SameButForNames reports whether the types of two schemas differ at most in their names and
+// packages. A type in an interface is stored with its name, so only its package may differ.
+func (s *Schema) SameButForNames(other *Schema) bool {
+	same := s.comparer(other, func(f, g member) bool { return f.Name == g.Name })
+	for _, tag := range slices.Sorted(maps.Keys(s.Dynamic)) {
+		counterpart, exists := findTag(other.Dynamic, tag)
+		if !exists || !same(s.Dynamic[tag].Shape, other.Dynamic[counterpart].Shape) {
+			return false
+		}
+	}
+	return len(s.Dynamic) == len(other.Dynamic) && same(0, 0)
+}
+
+// comparer returns a function that reports whether a shape of s has the same structure as one of
+// another schema, with fields that match. Its results are valid until one is false.
+func (s *Schema) comparer(other *Schema, match func(f, g member) bool) (same func(i, j int) bool) {
 	compared := map[[2]int]bool{}
-	var same func(i, j int) bool
-	same = func(i, j int) bool {
+	return func(i, j int) bool {
 		if compared[[2]int{i, j}] {
 			return true
 		}
@@ -251,9 +270,8 @@ func (s *Schema) SameEncoding(other *Schema) bool {
 		a, b := s.Shapes[i], other.Shapes[j]
 		return a.Kind == b.Kind && a.Count == b.Count && a.Pad == b.Pad &&
 			same(a.Key, b.Key) && same(a.Elem, b.Elem) && // if there are none, these are the roots
-			slices.EqualFunc(a.Fields, b.Fields, func(f, g member) bool { return same(f.Shape, g.Shape) })
+			slices.EqualFunc(a.Fields, b.Fields, func(f, g member) bool { return match(f, g) && same(f.Shape, g.Shape) })
 	}
-	return !s.HasInterfaces() && same(0, 0)
 }
 
 // HasPointers reports whether the values can contain pointers, also in the known types of interfaces.

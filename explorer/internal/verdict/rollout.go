@@ -1,0 +1,97 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/agent/version"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
+)
+
+// This file has what a verdict without a violation says about a rolling upgrade.
+
+// checkRollout adds the caveats, assumptions and notes of a rolling upgrade.
+func (j *judge) checkRollout() {
+	agent, isRolling := j.sys.Agents[0].Versions().(version.Agent)
+	if !isRolling {
+		return
+	}
+	j.checkUpgrades()
+	byText := func(a, b version.Remark) int { return cmp.Compare(a.Text, b.Text) }
+	for _, remark := range slices.SortedFunc(maps.Keys(j.Evidence.Rollout.Remarks), byText) {
+		if remark.IsCaveat {
+			j.add(OtherVersion, "", "%s", remark.Text)
+		} else {
+			j.Assumptions = append(j.Assumptions, remark.Text)
+		}
+	}
+	j.noteOlderProperties(agent.OlderProperties())
+	if j.found.IsComplete || j.IsByProof { // only then does "never" follow from the evidence
+		j.noteRollbacks()
+		j.noteOlderDeeds()
+	}
+}
+
+// checkUpgrades adds a caveat if the assumptions have excluded an upgrade. They are evaluated after
+// its migration, so they can exclude it just because that is wrong.
+func (j *judge) checkUpgrades() {
+	const switches = property.FaultSet(1<<model.Upgrades | 1<<model.Rollbacks)
+	isProvedWithout := j.IsByProof && slices.Contains(j.proof.Unchecked, model.Upgrades)
+	if j.Evidence.Excluded&j.Evidence.Permitted&switches != 0 && !isProvedWithout {
+		j.add(PreventedFault, "", "the assumptions prevent some upgrades or rollbacks, and so can hide a migration that breaks them: "+
+			"remove them, unless your rollout waits for them")
+	}
+}
+
+func (j *judge) noteOlderProperties(names []string) {
+	for _, name := range names {
+		if !slices.ContainsFunc(j.sys.Properties, func(p model.Property) bool { return p.Name == name }) {
+			j.Notes = append(j.Notes, fmt.Sprintf("only the older system has the property %q, so it was not checked: "+
+				"add it to the newer system if it must hold during the upgrade", name))
+		}
+	}
+}
+
+func (j *judge) noteRollbacks() {
+	limit, isLimited := j.sys.Budgets[model.Rollbacks]
+	areAllowed := !isLimited || limit > 0
+	r := j.Evidence.Rollout
+	if areAllowed && len(r.Newer) > 0 && !r.HasRollback {
+		j.Notes = append(j.Notes, "no agent is rolled back, because the older version refuses the data of each upgraded agent")
+	}
+}
+
+// noteOlderDeeds names what an agent does only before its upgrade. A property of the kind Sometimes
+// does not show such a loss, because old agents satisfy it.
+func (j *judge) noteOlderDeeds() {
+	r := j.Evidence.Rollout
+	doers := map[string][]model.ID{}
+	for deed := range r.Older { //tidy:unordered the lists are sorted below
+		isUpgraded := r.Newer[search.Deed{Agent: deed.Agent}]
+		if !isUpgraded || r.Newer[deed] {
+			continue
+		}
+		what := "the message " + deed.Kind
+		if deed.Action != "" {
+			what = fmt.Sprintf("the action %q", deed.Action)
+		}
+		doers[what] = append(doers[what], deed.Agent)
+	}
+	var clauses []string
+	for _, what := range slices.Sorted(maps.Keys(doers)) {
+		var names []string
+		for _, id := range slices.Sorted(slices.Values(doers[what])) {
+			names = append(names, j.sys.NameOf(id))
+		}
+		clauses = append(clauses, what+" of "+printable.Enumerate(names, "and"))
+	}
+	if clauses != nil {
+		j.Notes = append(j.Notes, "possible only in the older version: "+strings.Join(clauses, "; "))
+	}
+}

@@ -1,0 +1,234 @@
+package rolling_test
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner"
+	"github.com/caulk-go/caulk/scenario"
+)
+
+// In the random systems of this file, a client calls one of three nodes. Its request follows a route
+// through nodes and their players, and the last node answers. Each version has a field that the
+// other lacks, and sets it in some messages.
+
+const (
+	members   = 3
+	gatewayID = model.ID(members + 1)
+	clientID  = model.ID(members + 2)
+)
+
+// progress says how far a request has come.
+type progress struct {
+	Route, Hop int
+	Client     model.ID
+}
+
+type (
+	oldParcel struct {
+		At     progress
+		Legacy int
+	}
+	newParcel struct {
+		At    progress
+		Extra int
+	}
+)
+
+// hop is a message of a route.
+type hop struct {
+	to      model.ID
+	setsOwn [2]bool // by version: whether the message has a value in the field that the other lacks
+}
+
+// route begins with the request of the client, and ends with the answer.
+type route []hop
+
+func (r route) home() model.ID { return r[0].to }
+
+func randomRoute(rng *rand.Rand, home model.ID) route {
+	// Messages between two nodes rarely have such a field, or nearly all systems would be violated.
+	next := func(to model.ID, odds int) hop { return hop{to, [2]bool{rng.IntN(odds) == 0, rng.IntN(odds) == 0}} }
+	r, at := route{next(home, 3)}, home
+	for range rng.IntN(4) {
+		if rng.IntN(2) == 0 {
+			r = append(r, next(gatewayID, 3), next(at, 3))
+			continue
+		}
+		at = model.ID(1 + rng.IntN(members))
+		r = append(r, next(at, 12))
+	}
+	return append(r, next(clientID, 3))
+}
+
+// build is one version of a random system.
+type build[M any] struct {
+	routes   []route
+	version  int // 0 or 1
+	pack     func(at progress, own int) M
+	progress func(M) progress
+}
+
+func (b build[M]) message(at progress) model.Message[M] {
+	h, own := b.routes[at.Route][at.Hop], 0
+	if h.setsOwn[b.version] {
+		own = 1
+	}
+	if h.to == clientID {
+		h.to = at.Client
+	}
+	return model.Message[M]{To: h.to, Body: b.pack(at, own)}
+}
+
+// pass is what a node or the gateway does with a message.
+func (b build[M]) pass(m model.Message[M]) model.Message[M] {
+	at := b.progress(m.Body)
+	if at.Hop == 0 {
+		at.Client = m.From
+	}
+	at.Hop++
+	return b.message(at)
+}
+
+func (b build[M]) system() model.System {
+	type calling struct{ HasCalled, HasAnswer bool }
+	passer := model.Of(agent[struct{}, M]{receive: func(s struct{}, m model.Message[M]) (struct{}, []model.Message[M]) {
+		return s, []model.Message[M]{b.pass(m)}
+	}})
+	client := agent[calling, M]{receive: func(calling, model.Message[M]) (calling, []model.Message[M]) { return calling{true, true}, nil }}
+	for i := range b.routes {
+		client.actions = append(client.actions, model.Action[calling, M]{
+			Name: fmt.Sprint("call ", i), Kind: model.Input,
+			Do: func(s calling) (calling, []model.Message[M], bool) {
+				return calling{HasCalled: true}, []model.Message[M]{b.message(progress{Route: i})}, !s.HasCalled
+			},
+		})
+	}
+	return model.System{
+		Name:   "routes",
+		Agents: []model.Node{passer, passer, passer, model.Named("gateway", passer), model.Named("client", model.Of(client))},
+		Lossy:  true,
+		Properties: []model.Property{model.Sometimes("the client is answered", func(v model.View) bool {
+			return model.StateOf[calling](v, clientID).HasAnswer
+		})},
+	}
+}
+
+// realNode is a running node with the requests of its version.
+type realNode struct {
+	*runner.Node
+	request func(route int) any
+}
+
+func (b build[M]) start(t *testing.T, id model.ID, transport runner.Transport) realNode {
+	play := func(_ context.Context, m model.Message[M]) ([]M, error) { return []M{b.pass(m).Body}, nil }
+	n, err := runner.Start(runner.Config{
+		System: b.system(), Self: id, Version: 1 + b.version, Cluster: "test", Transport: transport, Log: func(string) {},
+		Outside: map[string]runner.Player{"gateway": runner.Play(1, play), "client": {}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return realNode{n, func(route int) any { return b.message(progress{Route: route}).Body }}
+}
+
+// wires is a transport in memory.
+type wires struct{ nodes sync.Map }
+
+func (w *wires) Send(_ context.Context, to model.ID, packet []byte) error {
+	n, isUp := w.nodes.Load(to)
+	if !isUp {
+		return runner.ErrStopped
+	}
+	return n.(realNode).Receive(packet)
+}
+
+// answersAll reports whether real nodes answer each request. Bit i of upgraded is for agent i+1.
+func answersAll(t *testing.T, older build[oldParcel], newer build[newParcel], upgraded int) bool {
+	answersAll := true
+	synctest.Test(t, func(t *testing.T) {
+		var w wires
+		var nodes []realNode
+		for i, id := range model.IDs(members) {
+			start := older.start
+			if upgraded>>i&1 == 1 {
+				start = newer.start
+			}
+			nodes = append(nodes, start(t, id, &w))
+			w.nodes.Store(id, nodes[i])
+		}
+		for i, r := range older.routes {
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+			home := nodes[r.home()-1]
+			_, err := home.Call(ctx, home.request(i))
+			answersAll = answersAll && err == nil
+			cancel()
+		}
+		for _, n := range nodes {
+			n.Stop()
+			if err := n.Wait(); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+	return answersAll
+}
+
+// isKnowable reports whether the search can tell that each answer comes from the node that the
+// client has called: there is only one, or each answers at once.
+func isKnowable(routes []route) bool {
+	return len(routes) == 1 || !slices.ContainsFunc(routes, func(r route) bool { return len(r) > 2 })
+}
+
+func TestRandomRolloutsAgreeWithRealNodes(t *testing.T) {
+	results := map[string]int{}
+	for seed := range longtest.Scale(40, 1_000) {
+		rng := rand.New(rand.NewPCG(uint64(seed), 0))
+		var routes []route
+		for _, i := range rng.Perm(members)[:1+rng.IntN(2)] {
+			routes = append(routes, randomRoute(rng, model.ID(i+1)))
+		}
+		older := build[oldParcel]{routes, 0, func(at progress, own int) oldParcel { return oldParcel{at, own} }, func(p oldParcel) progress { return p.At }}
+		newer := build[newParcel]{routes, 1, func(at progress, own int) newParcel { return newParcel{at, own} }, func(p newParcel) progress { return p.At }}
+		works := true
+		for upgraded := 0; works && upgraded < 1<<members; upgraded++ {
+			works = answersAll(t, older, newer, upgraded)
+		}
+
+		rollout := scenario.Rollout{Outside: []string{"gateway", "client"}, Added: []string{"newParcel.Extra"}}
+		r, err := explorer.Explore(t.Context(), rolling(t, older.system(), newer.system(), rollout), explorer.Options{Workers: 1})
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		result := string(r.Verdict)
+		if len(r.Caveats) > 0 {
+			result = string(r.Caveats[0].Kind)
+		}
+		allowed := []string{"violated", "other-version"}
+		switch {
+		case works && isKnowable(routes):
+			allowed = []string{"holds"}
+		case works:
+			allowed = []string{"holds", "other-version"}
+		}
+		if !slices.Contains(allowed, result) {
+			t.Errorf("seed %d: the search says %s, want one of %q: real nodes work: %t; the routes are %v", seed, result, allowed, works, routes)
+		}
+		results[fmt.Sprint(result, ", works: ", works)]++
+	}
+	t.Log(results)
+	for _, result := range []string{"holds, works: true", "violated, works: false", "other-version, works: false"} {
+		if results[result] == 0 {
+			t.Errorf("no system has the result %q", result)
+		}
+	}
+}

@@ -1,0 +1,119 @@
+package rolling_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/scenario"
+)
+
+var outside = scenario.Rollout{Outside: []string{"hook"}}
+
+// asking returns a node that begins with a request, and a player that answers it. Each records what
+// number makes of its message. That must be 7 for both.
+func asking[M any](request, answer M, number func(M) int) model.System {
+	node := agent[int, M]{
+		fresh:   func(model.ID) (int, []model.Message[M]) { return 0, []model.Message[M]{{To: 2, Body: request}} },
+		receive: func(_ int, m model.Message[M]) (int, []model.Message[M]) { return 1 + number(m.Body), nil },
+	}
+	player := agent[int, M]{receive: func(_ int, m model.Message[M]) (int, []model.Message[M]) {
+		return 1 + number(m.Body), []model.Message[M]{{To: 1, Body: answer}}
+	}}
+	return model.System{
+		Agents:     []model.Node{model.Of(node), model.Named("hook", model.Of(player))},
+		Budgets:    map[model.Budget]int{model.Rollbacks: 1},
+		Properties: []model.Property{model.EachAgent("it gets 7", func(_ model.ID, n int) error { return failIf(n != 0 && n != 8) })},
+	}
+}
+
+type (
+	plain   struct{ N int }
+	longer  struct{ N, Fee int }
+	amount struct{ Amount int }
+
+	facelessLonger struct{ N, Fee int }
+)
+
+func (facelessLonger) HidesSender() {}
+
+func TestAPlayerHasTheVersionOfItsNode(t *testing.T) {
+	short := asking(plain{7}, plain{7}, func(p plain) int { return p.N })
+	long := func(request, answer longer) model.System {
+		return asking(request, answer, func(p longer) int { return p.N })
+	}
+	other := asking(amount{7}, amount{7}, func(p amount) int { return p.Amount })
+	viewed := outside
+	viewed.Views = []scenario.View{{Field: "Amount", Value: func(p plain) int { return p.N }}}
+	for name, c := range map[string]struct {
+		older, newer model.System
+		rollout      scenario.Rollout
+		want         string
+	}{
+		"a new field in the request": {short, long(longer{7, 1}, longer{N: 7}), outside, "holds"},
+		"a new field in the answer":  {short, long(longer{N: 7}, longer{7, 1}), outside, "holds: without their new fields"},
+		"a wrong answer":             {short, long(longer{N: 7}, longer{6, 1}), outside, "violated: it gets 7"},
+		"a field is removed":         {long(longer{7, 1}, longer{7, 1}), short, outside, "holds: makes no difference to the stand-in hook"},
+		"a renamed field":            {short, other, outside, `error: does not supply the field "Amount"`},
+		"a renamed field, viewed":    {short, other, viewed, "error: cannot tell what an older player answers"},
+		"an anonymous answer": {
+			asking(faceless{7}, faceless{7}, func(p faceless) int { return p.N }),
+			asking(facelessLonger{N: 7}, facelessLonger{7, 1}, func(p facelessLonger) int { return p.N }),
+			outside, "holds: without their new fields",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if r := expect(t, rolling(t, c.older, c.newer, c.rollout), c.want); r != nil && len(r.Caveats) > 0 {
+				t.Error(r.Caveats)
+			}
+		})
+	}
+}
+
+// calling returns a client that sends a request to agent 1. That passes it on to another agent, or
+// to itself, which answers.
+func calling[M any](request, answer M, answerer model.ID) model.System {
+	const client = 3
+	node := agent[int, M]{receive: func(_ int, m model.Message[M]) (int, []model.Message[M]) {
+		if m.From == client {
+			return 1, []model.Message[M]{{To: answerer, Body: request}}
+		}
+		return 2, []model.Message[M]{{To: client, Body: answer}}
+	}}
+	caller := agent[int, M]{fresh: func(model.ID) (int, []model.Message[M]) { return 0, []model.Message[M]{{To: 1, Body: request}} }}
+	return model.System{
+		Agents:     []model.Node{model.Of(node), model.Of(node), model.Named("hook", model.Of(caller))},
+		Properties: []model.Property{model.EachAgent("it is small", func(_ model.ID, n int) error { return failIf(n > 2) })},
+	}
+}
+
+func TestAnAnswerPassesThroughTheNodeOfItsClient(t *testing.T) {
+	for name, c := range map[string]struct {
+		older, newer model.System
+		caveat       string
+	}{
+		"the same node answers":  {calling(plain{}, plain{}, 1), calling(longer{}, longer{Fee: 1}, 1), ""},
+		"the new field is zero":  {calling(plain{}, plain{}, 2), calling(longer{}, longer{}, 2), ""},
+		"another node answers":   {calling(plain{}, plain{}, 2), calling(longer{}, longer{Fee: 1}, 2), "a node of the older version drops the answer longer"},
+		"a field is removed":     {calling(longer{}, longer{Fee: 1}, 2), calling(plain{}, plain{}, 2), "a node of the newer version drops the answer longer"},
+		"a new field in a call":  {calling(plain{}, plain{}, 1), calling(longer{Fee: 1}, longer{}, 1), ""},
+		"a new kind of requests": {calling[any](plain{}, plain{}, 1), calling[any](hello{}, plain{}, 1), "old agents ignore the message hello"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, o := range []explorer.Options{{}, {Effort: 1}} {
+				r, err := explorer.Explore(t.Context(), rolling(t, c.older, c.newer, outside), o)
+				if err != nil {
+					t.Fatal(err)
+				}
+				isRight := len(r.Caveats) == 0
+				if c.caveat != "" {
+					isRight = len(r.Caveats) == 1 && r.Caveats[0].Kind == explorer.CaveatOtherVersion && strings.Contains(r.Caveats[0].Text, c.caveat)
+				}
+				if r.Verdict != explorer.Holds || !isRight {
+					t.Errorf("got %s with %v, want holds with %q", r.Verdict, r.Caveats, c.caveat)
+				}
+			}
+		})
+	}
+}
