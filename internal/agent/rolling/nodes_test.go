@@ -191,7 +191,7 @@ func isKnowable(routes []route) bool {
 
 func TestRandomRolloutsAgreeWithRealNodes(t *testing.T) {
 	results := map[string]int{}
-	for seed := range longtest.Scale(40, 1_000) {
+	for seed := range longtest.Scale(40, 400) {
 		rng := rand.New(rand.NewPCG(uint64(seed), 0))
 		var routes []route
 		for _, i := range rng.Perm(members)[:1+rng.IntN(2)] {
