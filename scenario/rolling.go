@@ -24,8 +24,8 @@ import (
 // Properties, the observer and fairness classes see old states and messages in the newer types, but
 // never through a migration: each field has the value of the older field with its name. If they get
 // a value that does not supply every field in this way, the search ends with an error that names
-// the fields. [Rollout].Views and Added supply them. A move that changes nothing that they see is no
-// step for a [model.EveryStep].
+// the fields. [Rollout].Views and Added supply them. An upgrade that changes nothing that they see
+// violates no [model.EveryStep].
 func Rolling(older, newer model.System, r Rollout) (model.System, error) {
 	o := rolling.Options{Outside: r.Outside, Added: r.Added, Action: r.Action}
 	for _, v := range r.Views {
@@ -37,9 +37,9 @@ func Rolling(older, newer model.System, r Rollout) (model.System, error) {
 // Rollout contains the options of [Rolling]. With the zero value, all agents are upgraded.
 type Rollout struct {
 	// Outside contains the roles of the stand-ins, as runner.Config.Outside does. They are never
-	// upgraded, and behave as in the newer system from the start. Between them and an old node, a
-	// message loses the fields that its receiver lacks. The verdict says so. If a node could drop
-	// another node's answer to a client, it has the caveat explorer.CaveatOtherVersion.
+	// upgraded, and behave as in the newer system from the start. The verdict says so. An old node gets
+	// their messages in its own version. If the search cannot tell that form, or a node could drop
+	// another node's answer to a client, the verdict has the caveat explorer.CaveatOtherVersion.
 	Outside []string
 
 	// Added names the new fields of states and messages that are zero in the older version, each

@@ -118,22 +118,28 @@ func (s *Stepper) read(what string, before, after State, f func(before, after mo
 // one state to another, in the system's order. A move that changes neither an agent nor the
 // observer violates none. If before is the zero State, after is a start, which can violate a property from model.Refines.
 func (s *Stepper) StepFailures(before, after State) []Failure {
-	if s.agentsLookAlike(before, after) && before.memory == after.memory {
+	if slices.Equal(before.locals, after.locals) && before.memory == after.memory {
 		return nil
 	}
-	return s.violations(before, after, func(k model.PropertyKind) bool { return k == model.KindStep })
+	ofMoves := func(k model.PropertyKind) bool { return k == model.KindStep }
+	failures := s.violations(before, after, ofMoves)
+	if failures == nil || !s.changesUnseen(before, after) {
+		return failures
+	}
+	standingStill := s.violations(before, before, ofMoves)
+	return slices.DeleteFunc(failures, func(f Failure) bool {
+		return slices.ContainsFunc(standingStill, func(g Failure) bool { return g.Property == f.Property })
+	})
 }
 
-// agentsLookAlike reports whether all agents are the same in two states. In a rolling upgrade, only
-// what properties see of them counts.
-func (s *Stepper) agentsLookAlike(a, b State) bool {
-	if a.IsZero() || s.sys.Agents[0].Versions() == nil {
-		return slices.Equal(a.locals, b.locals)
+// changesUnseen reports whether a move of a rolling upgrade changes the agents only in ways that no
+// property sees. It then violates only the properties that standing still does not violate.
+func (s *Stepper) changesUnseen(before, after State) bool {
+	if before.IsZero() || s.sys.Agents[0].Versions() == nil || before.memory != after.memory {
+		return false
 	}
-	return !slices.ContainsFunc(s.sys.Population(), func(id model.ID) bool {
-		x, y := a.Local(id), b.Local(id)
-		return x != y && s.call.Appearance(id, x) != s.call.Appearance(id, y)
-	})
+	differs := func(id model.ID) bool { return !s.call.LookAlike(id, before.Local(id), after.Local(id)) }
+	return !slices.ContainsFunc(s.sys.Population(), differs)
 }
 
 // EndFailures returns the at-end properties that are violated, panic or time out, in the system's

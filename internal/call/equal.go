@@ -10,16 +10,14 @@ func (c *values) IsSameState(id model.ID, a, b any) bool {
 	return c.states[id-1].Equal(version.SeenIfWhole(a), version.SeenIfWhole(b))
 }
 
-// Appearance returns a text that is equal for two local states of an agent if and only if no
-// property can tell them apart. It is for the agents of a rolling upgrade, where an old and a new
-// state can look the same.
-func (c *values) Appearance(id model.ID, local string) string {
-	l := c.Local(id, local)
-	text, err := c.appendLocal(nil, id, model.Local{State: version.SeenIfWhole(l.State), Crashed: l.Crashed})
-	if err != nil { // no state fails to encode that was decoded; if one did, it would only look like itself
-		return local
+// LookAlike reports whether properties see the same in two local states of an agent. In a rolling
+// upgrade, these can be of different versions.
+func (c *values) LookAlike(id model.ID, x, y string) bool {
+	if x == y {
+		return true
 	}
-	return string(text)
+	a, b := c.Local(id, x), c.Local(id, y)
+	return a.Crashed == b.Crashed && c.IsSameState(id, a.State, b.State)
 }
 
 // Comparing returns a view that offers IsSameState to model.EachChange.

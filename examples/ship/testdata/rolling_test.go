@@ -36,6 +36,7 @@ func TestUpgradedNodesPublish(t *testing.T) {
 
 	rollout := scenario.Rollout{Outside: []string{"site", "editor"}, Added: []string{"Page.Footer"}}
 	sys := must(scenario.Rolling(old, off, rollout))
+	sys.Lossy, sys.Restart, sys.Wipe = false, nil, nil // one run is enough, and it needs no fault
 	sys.Budgets[model.Rollbacks] = 0
 
 	// The observer counts the upgrades that come before any other move.

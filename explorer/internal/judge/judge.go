@@ -172,9 +172,6 @@ func (j *Judge[K]) test(memo *stateset.Memo[K], k *K, evaluate func(f *global.St
 
 // Step returns the result of a property for a move.
 func (j *Judge[K]) Step(i int, k, next *K) property.Answer {
-	if j.sys.Versions != nil && j.lookAlike(k, next) {
-		return property.NotApplicable
-	}
 	isCleared := j.checker.Parts.Has(i) && j.doubtsAbout(k, next).Clears(i)
 	steps := &j.resultsOf(i, isCleared).steps
 	if a := steps.get(k, next); a != property.Unknown || j.Frozen {
@@ -183,20 +180,6 @@ func (j *Judge[K]) Step(i int, k, next *K) property.Answer {
 	a, before, after := j.checker.EvaluateGiven(i, isCleared, j.unpack(k, &j.at), j.unpack(next, &j.next))
 	steps.put(k, next, j.rel.MaskOf(&before), j.rel.MaskOf(&after), a)
 	return a
-}
-
-// lookAlike reports whether properties see the same agents and the same observer in two states.
-func (j *Judge[K]) lookAlike(k, next *K) bool {
-	for a, field := range j.rel.Codec.Agents {
-		if !j.sys.LookAlike(a, stateset.Get(k, field), stateset.Get(next, field)) {
-			return false
-		}
-	}
-	if j.sys.Observer == nil {
-		return true
-	}
-	observer := j.rel.Codec.Extra[j.sys.ObserverAt()]
-	return stateset.Get(k, observer) == stateset.Get(next, observer)
 }
 
 // Hit returns a state, or the move from it to next if that is not nil.

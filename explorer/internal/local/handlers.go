@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unsafe"
 
+	"github.com/caulk-go/caulk/internal/agent/version"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -207,7 +208,7 @@ func (t *Table) appendTransitions(list []Transition, agent int, before uint32, m
 		tr := Transition{Next: next}
 		tr.Effect = t.effects.get(t, o, sent)
 		tr.Number = t.Observer.number(&tr, agent, before, message)
-		t.Versions.addTransition(t, agent, message, tr)
+		t.addVersionStep(agent, message, tr)
 		t.bytes += 4*len(tr.Sent) + int(unsafe.Sizeof(tr))
 		list = append(list, tr)
 	}
@@ -249,7 +250,9 @@ func (t *Table) state(agent int, o *call.Outcome, hash uint32) (uint32, error) {
 		a.labels = append(a.labels, traits.Label)
 	}
 	t.AnyHalted = t.AnyHalted || traits.Halted
-	t.Versions.addState(t, agent, uint32(n))
+	if t.VersionSteps != nil {
+		a.States[n].IsOld = version.IsOld(t.Caller.Local(model.ID(agent+1), bytes).State)
+	}
 	return uint32(n), nil
 }
 

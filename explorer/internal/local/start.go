@@ -53,7 +53,7 @@ func (t *Table) start(i int) (s Start, err error) {
 			return s, err
 		}
 		effect := &Effect{Sent: sent, Timing: o.Timing}
-		t.Versions.addStart(a, next, effect)
+		t.addVersionStart(a, next, effect)
 		if t.Env != nil {
 			t.Env.Apply(s.Slots, a, effect)
 		}

@@ -28,8 +28,9 @@ type Table struct {
 	Queues    []Queue        // of an ordered network, in order of discovery
 	Log       *Log           // or nil
 	Orbits    Orbits         // nil without symmetry
-	Versions  *Versions      // nil unless the system is a rolling upgrade
 	Asked     *Asked
+
+	VersionSteps map[VersionStep]bool // nil unless the system is a rolling upgrade
 
 	// Conditions contains what an own move can need: the Budgets and then, with an Environment, that timers can
 	// expire, and that each countdown of the agent is due.
@@ -95,6 +96,7 @@ type State struct {
 
 	OwnKnown               bool
 	Named, Halted, Crashed bool // see call.Traits
+	IsOld                  bool // it is of the older version of a rolling upgrade
 
 	inbox *inbox // nil until the moves with a message are known
 	value any    // decoded, for properties; can be nil until it is read
@@ -154,7 +156,9 @@ func (t *Table) Loses(agent, message int, tr *Transition, from, to model.ID) boo
 func NewTable(sys *model.System, caller *call.Caller) *Table {
 	t := &Table{Model: sys, Caller: caller, Agents: make([]Agent, len(sys.Agents)), messages: map[call.Envelope]uint32{}, queues: map[ends]int{}, effects: effects{}}
 	t.Asked = &Asked{}
-	t.Versions = newVersions(sys)
+	if sys.Agents[0].Versions() != nil {
+		t.VersionSteps = map[VersionStep]bool{}
+	}
 	for _, b := range model.AllBudgets() {
 		if _, limited := sys.Budgets[b]; limited {
 			t.Budgets = append(t.Budgets, b)

@@ -108,6 +108,14 @@ func (c *Checker) evaluateWith(i int, cleared any, f, g *global.State) (a Answer
 	p := &c.Properties[i]
 	e.given(cleared)
 	a, err := e.of(&p.Property, f, g)
+	failsMove := err == nil && g != nil && (a == Fails || a == Panics)
+	if failsMove && c.sys.VersionSteps != nil {
+		var isExcused bool
+		isExcused, err = c.isLikeStandingStill(e, f, g)
+		if isExcused {
+			a = NotApplicable
+		}
+	}
 	if err == nil { // user code that takes too long keeps its evaluation
 		c.idle = e
 		c.note(p, e)

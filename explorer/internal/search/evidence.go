@@ -28,7 +28,7 @@ type Evidence struct {
 func (s *Search) Evidence() Evidence {
 	e := s.EvidenceSoFar()
 	e.Expired, e.sentByTimers = s.expiredTimers()
-	e.Rollout = s.Rollout()
+	s.AddRemarks(&e.Rollout)
 	return e
 }
 
@@ -44,6 +44,7 @@ func (s *Search) EvidenceSoFar() Evidence {
 		HasEffect:   !s.Sys.IsIdle(),
 		HasRecorded: s.Sys.Observer != nil && len(s.Sys.Observer.States) > 1,
 		HasHalted:   s.Halted > 0,
+		Rollout:     s.rolloutSoFar(),
 	}
 }
 

@@ -148,7 +148,7 @@ func (w *sweep) run() {
 		}
 	}
 	w.result.Evidence = w.EvidenceSoFar()
-	w.result.Evidence.Rollout = w.Rollout()
+	w.AddRemarks(&w.result.Evidence.Rollout)
 	w.result.Evidence.HasEffect = false // that was read from the closed table
 	w.result.Activities = w.activities()
 	w.result.Ending = Proved

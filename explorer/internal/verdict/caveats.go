@@ -195,7 +195,7 @@ func triviality(p model.Property, holds bool, looks property.Looks) string {
 func (j *judge) checkSystem() {
 	sys, e := j.sys, j.Evidence
 	if len(e.Prevented()) > 0 && !e.PreventsAll() {
-		j.addUnexercised(PreventedFault, preventedText(e.Evidence), "weaken them, add agents, or do not allow that fault")
+		j.addUnexercised(PreventedFault, preventedText(e.Evidence), preventedCure(e.Prevented()))
 	}
 	j.checkRollout()
 	j.checkTimers()

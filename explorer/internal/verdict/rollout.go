@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/property"
-	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/agent/version"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
@@ -31,11 +30,19 @@ func (j *judge) checkRollout() {
 			j.Assumptions = append(j.Assumptions, remark.Text)
 		}
 	}
-	j.noteOlderProperties(agent.OlderProperties())
+	j.noteOlderProperties(agent.DroppedProperties())
 	if j.found.IsComplete || j.IsByProof { // only then does "never" follow from the evidence
 		j.noteRollbacks()
 		j.noteOlderDeeds()
 	}
+}
+
+// preventedCure says what to do if the assumptions prevent every fault of some kinds.
+func preventedCure(prevented []model.Fault) string {
+	if slices.ContainsFunc(prevented, func(f model.Fault) bool { return f.Budget == model.Upgrades }) {
+		return "weaken them, or check whether a migration breaks them"
+	}
+	return "weaken them, add agents, or do not allow that fault"
 }
 
 // checkUpgrades adds a caveat if the assumptions have excluded an upgrade. They are evaluated after
@@ -62,7 +69,7 @@ func (j *judge) noteRollbacks() {
 	limit, isLimited := j.sys.Budgets[model.Rollbacks]
 	areAllowed := !isLimited || limit > 0
 	r := j.Evidence.Rollout
-	if areAllowed && len(r.Newer) > 0 && !r.HasRollback {
+	if areAllowed && len(r.Upgraded) > 0 && !r.HasRollback {
 		j.Notes = append(j.Notes, "no agent is rolled back, because the older version refuses the data of each upgraded agent")
 	}
 }
@@ -70,11 +77,12 @@ func (j *judge) noteRollbacks() {
 // noteOlderDeeds names what an agent does only before its upgrade. A property of the kind Sometimes
 // does not show such a loss, because old agents satisfy it.
 func (j *judge) noteOlderDeeds() {
+	// An over-approximation shows what the newer version cannot do, but not what the older one does.
+	// A proof of the system itself is among the direct findings.
 	r := j.Evidence.Rollout
 	doers := map[string][]model.ID{}
-	for deed := range r.Older { //tidy:unordered the lists are sorted below
-		isUpgraded := r.Newer[search.Deed{Agent: deed.Agent}]
-		if !isUpgraded || r.Newer[deed] {
+	for deed := range j.found.Evidence.Rollout.Older { //tidy:unordered the lists are sorted below
+		if !r.Upgraded[deed.Agent] || r.Newer[deed] {
 			continue
 		}
 		what := "the message " + deed.Kind

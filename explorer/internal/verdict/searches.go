@@ -11,7 +11,7 @@ import (
 
 // This file reads the findings of a search of the system itself.
 
-// SoFar returns the findings of a search that is paused. It calls no user code, and takes no pass. It reports no violation: a search
+// SoFar returns the findings of a search that is paused. It calls no handler, and takes no pass. It reports no violation: a search
 // that has one ends.
 func SoFar(s *search.Search) Findings {
 	f := Findings{Sample: SampleOf(s)}

@@ -40,11 +40,24 @@ func (n *node) addActions(s *side) {
 			if !isEnabled {
 				return model.Result{}, false
 			}
-			return n.result(s, r), true
+			return n.result(s, r, occasion{state: state, repeat: takes(own.Name)}), true
 		}
 		if own.Ticks > 0 {
 			s.countdowns = append(s.countdowns, indexOf(model.Countdowns(n), a.Name))
 		}
+	}
+}
+
+// takes returns a function with which an agent takes the action of a name, if it can.
+func takes(name string) func(agent model.Node, state any) model.Result {
+	return func(agent model.Node, state any) model.Result {
+		actions := agent.Actions()
+		if i := indexOf(actions, name); i >= 0 {
+			if r, isEnabled := actions[i].Do(state); isEnabled {
+				return r
+			}
+		}
+		return model.Result{}
 	}
 }
 

@@ -90,8 +90,7 @@ func (n *node) isSameNode() bool {
 	return machine.SameNode(older.identity(n.id), newer.identity(n.id)) == nil && older.Migrations(n.id) == newer.Migrations(n.id)
 }
 
-// DiffersOnlyInNames reports whether a node could tell the disks of the two versions apart only by
-// the names and packages of their types.
+// DiffersOnlyInNames implements version.Agent.
 func (n *node) DiffersOnlyInNames() bool {
 	older, newer := n.r.older, n.r.newer
 	haveDisks := n.first.Persists() && n.newer.Persists()
@@ -132,7 +131,7 @@ func (n *node) Resume(_ model.ID, _ []model.ID, incarnation int, kept any) model
 	if !s.Persists() {
 		return n.FreshAs(s.isOld, incarnation)
 	}
-	return n.result(s, s.Resume(n.id, s.release.Sys.Population(), s.incarnation(incarnation), own))
+	return n.result(s, s.Resume(n.id, s.release.Sys.Population(), s.incarnation(incarnation), own), occasion{})
 }
 
 func (n *node) Restart(self model.ID, population []model.ID, incarnation int, state any) model.Result {

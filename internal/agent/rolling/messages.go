@@ -13,7 +13,7 @@ import (
 // gets, and the conversion back changes nothing. Equal messages of both versions are then one
 // message, which saves states.
 func (r *rollout) inFlight(body any) any {
-	if r.messages.isTrivial() && len(r.messages.views) == 0 {
+	if r.messages.isPlain() {
 		return body
 	}
 	old := r.messages.show(body)
@@ -57,16 +57,19 @@ func (n *node) arrived(s *side, m model.Message[any]) (_ model.Message[any], exi
 		m.Body = version.Own(m.Body)
 		return m, true
 	}
-	body, misfit := n.r.convert(m.Body)
+	var body any
 	exists = true
 	switch {
-	case misfit == nil:
-	case n.r.isStandIn(n.id):
-		body = n.forStandIn(m.Body.(version.Old), misfit)
+	case n.IsStandIn():
+		body = n.r.forStandIn(m.Body.(version.Old))
 	case n.r.isStandIn(m.From):
-		body, exists = n.fromOutside(m, misfit)
+		body, exists = n.r.forOldNode(m.Body)
 	default:
-		panic(version.Conflict(fmt.Sprintf("the %s version of %s cannot take the message %s: %v", s.release.name, n.name(), model.MessageKind(m.Body), misfit)))
+		var misfit error
+		body, misfit = n.r.convert(m.Body)
+		if misfit != nil {
+			panic(version.Conflict(fmt.Sprintf("the %s version of %s cannot take the message %s: %v", s.release.name, n.name(), model.MessageKind(m.Body), misfit)))
+		}
 	}
 	if m.From == 0 && !hidesSender(body) {
 		panic(version.Refusal("only the newer version of this message is Anonymous, and a search has no sender for the older one: " +
@@ -80,10 +83,15 @@ func (n *node) arrived(s *side, m model.Message[any]) (_ model.Message[any], exi
 func (n *node) KindOf(body any) (kind string) {
 	kind = model.MessageKind(body)
 	defer func() { _ = recover() }() // Kind is user code, and the search may never have called it for the newer value
-	if version.IsOld(body) {
-		if newer, err := n.r.convert(body); err == nil {
-			kind = model.MessageKind(newer)
-		}
+	old, isOld := body.(version.Old)
+	if !isOld {
+		return kind
+	}
+	if old.Lacks == "" {
+		return model.MessageKind(old.Shown)
+	}
+	if newer, misfit := n.r.convert(old); misfit == nil {
+		return model.MessageKind(newer)
 	}
 	return kind
 }

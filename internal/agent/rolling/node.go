@@ -92,15 +92,15 @@ func (n *node) wrap(s *side, state any) any {
 }
 
 // result turns the result of one version into that of the node.
-func (n *node) result(s *side, r model.Result) model.Result {
+func (n *node) result(s *side, r model.Result, o occasion) model.Result {
 	r.State = n.wrap(s, r.State)
 	r.Timing = s.timing(r.Timing)
 	for i, m := range r.Sent {
 		switch {
 		case s.isOld:
 			r.Sent[i].Body = n.r.inFlight(m.Body)
-		case n.r.isStandIn(n.id):
-			r.Sent[i].Body = n.r.fromStandIn(m.Body)
+		case n.IsStandIn():
+			r.Sent[i].Body = n.fromStandIn(m, o)
 		}
 	}
 	return r
@@ -133,12 +133,16 @@ func (n *node) FreshAs(isOld bool, incarnation int) model.Result {
 	if isOld {
 		s = n.first
 	}
-	return n.result(s, s.Fresh(n.id, s.release.Sys.Population(), s.incarnation(incarnation)))
+	repeat := func(older model.Node, _ any) model.Result {
+		return older.Fresh(n.id, n.r.older.Sys.Population(), s.incarnation(incarnation))
+	}
+	return n.result(s, s.Fresh(n.id, s.release.Sys.Population(), s.incarnation(incarnation)), occasion{repeat: repeat})
 }
 
 func (n *node) Start(state any, value string) model.Result {
 	s, own := n.open(state)
-	return n.result(s, s.Start(own, value))
+	repeat := func(older model.Node, state any) model.Result { return older.Start(state, value) }
+	return n.result(s, s.Start(own, value), occasion{state: state, repeat: repeat})
 }
 
 func (n *node) Accepts(state any, m model.Message[any]) bool {
@@ -152,11 +156,11 @@ func (n *node) Accepts(state any, m model.Message[any]) bool {
 
 func (n *node) Receive(state any, m model.Message[any]) model.Result {
 	s, own := n.open(state)
-	m, exists := n.arrived(s, m)
+	arrived, exists := n.arrived(s, m)
 	if !exists {
 		return model.Result{State: state}
 	}
-	return n.result(s, s.Receive(own, m))
+	return n.result(s, s.Receive(own, arrived), n.receiving(state, m))
 }
 
 func (n *node) Halted(state any) bool {

@@ -19,7 +19,7 @@ import (
 
 // In the random systems of this file, a client calls one of three nodes. Its request follows a route
 // through nodes and their players, and the last node answers. Each version has a field that the
-// other lacks, and sets it in some messages.
+// other lacks, and sets it in some messages. A node panics if its player's answer lacks that value.
 
 const (
 	members   = 3
@@ -72,10 +72,24 @@ func randomRoute(rng *rand.Rand, home model.ID) route {
 
 // build is one version of a random system.
 type build[M any] struct {
-	routes   []route
-	version  int // 0 or 1
-	pack     func(at progress, own int) M
-	progress func(M) progress
+	routes  []route
+	version int // 0 or 1
+	pack    func(at progress, own int) M
+	unpack  func(M) (at progress, own int)
+}
+
+func builds(routes []route) (older build[oldParcel], newer build[newParcel]) {
+	older = build[oldParcel]{
+		routes: routes, version: 0,
+		pack:   func(at progress, own int) oldParcel { return oldParcel{at, own} },
+		unpack: func(p oldParcel) (progress, int) { return p.At, p.Legacy },
+	}
+	newer = build[newParcel]{
+		routes: routes, version: 1,
+		pack:   func(at progress, own int) newParcel { return newParcel{at, own} },
+		unpack: func(p newParcel) (progress, int) { return p.At, p.Extra },
+	}
+	return older, newer
 }
 
 func (b build[M]) message(at progress) model.Message[M] {
@@ -90,19 +104,22 @@ func (b build[M]) message(at progress) model.Message[M] {
 }
 
 // pass is what a node or the gateway does with a message.
-func (b build[M]) pass(m model.Message[M]) model.Message[M] {
-	at := b.progress(m.Body)
+func (b build[M]) pass(m model.Message[M]) []model.Message[M] {
+	at, own := b.unpack(m.Body)
+	if m.From == gatewayID && b.routes[at.Route][at.Hop].setsOwn[b.version] && own == 0 {
+		panic("the answer is not that of this node's player")
+	}
 	if at.Hop == 0 {
 		at.Client = m.From
 	}
 	at.Hop++
-	return b.message(at)
+	return []model.Message[M]{b.message(at)}
 }
 
 func (b build[M]) system() model.System {
 	type calling struct{ HasCalled, HasAnswer bool }
 	passer := model.Of(agent[struct{}, M]{receive: func(s struct{}, m model.Message[M]) (struct{}, []model.Message[M]) {
-		return s, []model.Message[M]{b.pass(m)}
+		return s, b.pass(m)
 	}})
 	client := agent[calling, M]{receive: func(calling, model.Message[M]) (calling, []model.Message[M]) { return calling{true, true}, nil }}
 	for i := range b.routes {
@@ -130,7 +147,7 @@ type realNode struct {
 }
 
 func (b build[M]) start(t *testing.T, id model.ID, transport runner.Transport) realNode {
-	play := func(_ context.Context, m model.Message[M]) ([]M, error) { return []M{b.pass(m).Body}, nil }
+	play := func(_ context.Context, m model.Message[M]) ([]M, error) { return []M{b.pass(m)[0].Body}, nil }
 	n, err := runner.Start(runner.Config{
 		System: b.system(), Self: id, Version: 1 + b.version, Cluster: "test", Transport: transport, Log: func(string) {},
 		Outside: map[string]runner.Player{"gateway": runner.Play(1, play), "client": {}},
@@ -197,8 +214,7 @@ func TestRandomRolloutsAgreeWithRealNodes(t *testing.T) {
 		for _, i := range rng.Perm(members)[:1+rng.IntN(2)] {
 			routes = append(routes, randomRoute(rng, model.ID(i+1)))
 		}
-		older := build[oldParcel]{routes, 0, func(at progress, own int) oldParcel { return oldParcel{at, own} }, func(p oldParcel) progress { return p.At }}
-		newer := build[newParcel]{routes, 1, func(at progress, own int) newParcel { return newParcel{at, own} }, func(p newParcel) progress { return p.At }}
+		older, newer := builds(routes)
 		works := true
 		for upgraded := 0; works && upgraded < 1<<members; upgraded++ {
 			works = answersAll(t, older, newer, upgraded)
@@ -219,6 +235,9 @@ func TestRandomRolloutsAgreeWithRealNodes(t *testing.T) {
 			allowed = []string{"holds"}
 		case works:
 			allowed = []string{"holds", "other-version"}
+		}
+		if works && len(r.Notes) > 0 {
+			t.Errorf("seed %d: both versions do the same, but the notes are %q", seed, r.Notes)
 		}
 		if !slices.Contains(allowed, result) {
 			t.Errorf("seed %d: the search says %s, want one of %q: real nodes work: %t; the routes are %v", seed, result, allowed, works, routes)

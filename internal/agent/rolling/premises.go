@@ -8,17 +8,23 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// OlderProperties implements version.Agent.
-func (n *node) OlderProperties() (names []string) {
+// DroppedProperties implements version.Agent.
+func (n *node) DroppedProperties() (names []string) {
 	for _, p := range n.r.older.Sys.Properties {
-		names = append(names, p.Name)
+		if !slices.ContainsFunc(n.r.newer.Sys.Properties, func(q model.Property) bool { return q.Name == p.Name }) {
+			names = append(names, p.Name)
+		}
 	}
 	return names
 }
 
 func (n *node) Premises(sys *model.System) (clauses []string) {
 	if !n.first.isOld {
-		return []string{fmt.Sprintf("the stand-in %s behaves as in the newer version from the start", n.Role())}
+		clauses = []string{fmt.Sprintf("the stand-in %s behaves as in the newer version from the start", n.Role())}
+		if !n.r.messages.isTrivial() {
+			clauses = append(clauses, "a field that only old messages have changes nothing in a stand-in, and is zero where its older version sets none")
+		}
+		return clauses
 	}
 	clauses = []string{
 		"every node has begun in the older version, with no data of an earlier one",

@@ -15,7 +15,6 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
-	"github.com/caulk-go/caulk/internal/agent/version"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
@@ -33,7 +32,6 @@ type rollout struct {
 	Options
 	older, newer *release
 	messages     *lens
-	parts        []version.Part        // by agent
 	names        map[model.ID][]naming // of the older actions, in their order
 }
 
@@ -92,7 +90,6 @@ func newRollout(older, newer model.System, o Options) (*rollout, error) {
 	if err := cmp.Or(r.checkSettings(), r.checkViews()); err != nil {
 		return nil, err
 	}
-	r.parts = partsOf(to)
 	r.messages = r.newLens(from.encoders.Body, to.Body)
 	err := r.nameActions()
 	return r, err

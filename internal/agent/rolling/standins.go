@@ -1,116 +1,190 @@
 package rolling
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/choice"
 	"github.com/caulk-go/caulk/internal/agent/version"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
 
 // A player is a part of its node, and a client calls a node through the program of that node. So
-// between a real node and the outside world, each message has the version of the node, and none is
-// converted. The search has only the newer version of a stand-in. Where an old node and the stand-in
-// disagree about a message, its receiver gets what the two versions of the message have in common.
+// between a real node and the outside world, each message has the version of the node.
+//
+// In the search, there is one outside world, and the newer stand-in says what happens there. It gets
+// old messages as properties see them. An old node gets its messages without the new fields. If the
+// older type has a field or a kind of its own, the older stand-in tells what that node would get.
 
-func (n *node) Part() version.Part { return n.r.parts[n.id-1] }
+func (r *rollout) isStandIn(id model.ID) bool {
+	return r.newer.Sys.Has(id) == nil && !slices.Contains(r.newer.members, id)
+}
 
-// partsOf returns the part of each agent of the newer system.
-func partsOf(newer *release) (parts []version.Part) {
-	for _, id := range newer.Sys.Population() {
-		switch {
-		case slices.Contains(newer.members, id):
-			parts = append(parts, version.Member)
-		case hasInitiative(newer.Sys, id):
-			parts = append(parts, version.Client)
-		default:
-			parts = append(parts, version.Player)
-		}
+// IsStandIn implements version.Agent.
+func (n *node) IsStandIn() bool { return n.states == nil }
+
+// forStandIn returns what a stand-in gets of an old message.
+func (r *rollout) forStandIn(old version.Old) any {
+	if old.Lacks == "" {
+		return old.Shown
 	}
-	return parts
-}
-
-// hasInitiative reports whether an agent can send before it has received anything.
-func hasInitiative(sys *model.System, id model.ID) bool {
-	defer func() { _ = recover() }() // the search reports a Fresh that panics
-	n := sys.Node(id)
-	return n.CanStart() || len(n.Actions()) > 0 || len(n.Fresh(id, sys.Population(), 0).Sent) > 0
-}
-
-// isStandIn reports whether an agent is a stand-in. The ID 0 is that of a hidden sender.
-func (r *rollout) isStandIn(id model.ID) bool { return id != 0 && r.parts[id-1] != version.Member }
-
-// fromStandIn returns what the network has of a message body that a stand-in sends. If an old node
-// cannot take it, the receiver must know its sender, so it cannot stay model.Anonymous.
-func (r *rollout) fromStandIn(body any) any {
-	if hidesSender(body) && r.misfit(body) != nil {
-		return version.Signed{Value: body}
-	}
-	return body
-}
-
-// forStandIn returns what a stand-in gets of an old message that the newer version cannot take. That
-// is what properties see of it.
-func (n *node) forStandIn(old version.Old, misfit error) any {
-	if old.Lacks != "" {
+	converted, misfit := r.convert(old)
+	if misfit != nil {
 		panic(version.Refusal(fmt.Sprintf("a stand-in has only the newer version, which cannot take this message, because %v, "+
 			"and the message does not supply %s: add a view to Rollout.Views, or list a new field in Rollout.Added", misfit, old.Lacks)))
 	}
-	return old.Shown
+	return converted
 }
 
-// forOldNode returns a newer message without the fields that the older version lacks. It returns
-// false if that is no whole older message: its kind is new, a value does not fit, or a field may
-// have been renamed.
+// forOldNode returns what an old node gets of a stand-in's message in flight, or false if it gets
+// nothing.
 func (r *rollout) forOldNode(body any) (_ any, exists bool) {
-	common, gaps, err := r.older.Body.ConvertCommon(r.newer.schema, encode(r.newer.encoders.Body, version.Own(body)))
-	isUnfit := func(g canonical.Gap) bool { return g.Absent == "" }
-	if err != nil || slices.ContainsFunc(gaps, isUnfit) {
+	if both, isTwofold := body.(version.Twofold); isTwofold {
+		return both.Older, !both.IsNew
+	}
+	if converted, misfit := r.convert(body); misfit == nil {
+		return converted, true
+	}
+	common, gaps := r.inOlderType(body)
+	return common, len(gaps) == 0
+}
+
+// inOlderType returns what the older type has in common with a newer message, and what else it has.
+func (r *rollout) inOlderType(body any) (common any, gaps []canonical.Gap) {
+	return project(r.newer.encoders.Body, r.older.Body, body)
+}
+
+// occasion is the cause of a step. Only those of stand-ins are used.
+type occasion struct {
+	state any // before the step; nil for Fresh
+
+	// repeat makes the same step with an instance of the older stand-in, and its state. It is nil if
+	// there is no such step.
+	repeat func(older model.Node, state any) model.Result
+
+	// newSender is the sender of the step's message, if no old node could have sent that.
+	newSender model.ID
+}
+
+// receiving returns the occasion of a step that handles a message in flight.
+func (n *node) receiving(state any, m model.Message[any]) occasion {
+	o := occasion{state: state}
+	if !n.IsStandIn() || n.r.messages.isPlain() {
+		return o
+	}
+	if !version.IsOld(m.Body) {
+		if n.r.misfit(m.Body) != nil {
+			o.newSender = m.From
+		}
+		common, gaps := n.r.inOlderType(m.Body)
+		if slices.ContainsFunc(gaps, func(g canonical.Gap) bool { return g.Absent == "" }) { // its kind is new
+			return o
+		}
+		m.Body = common
+	}
+	m.Body = version.Own(m.Body)
+	o.repeat = func(older model.Node, state any) model.Result { return older.Receive(state, m) }
+	return o
+}
+
+// fromStandIn returns what the network has of a message that this stand-in sends. It is the body
+// itself wherever forOldNode can do without more.
+func (n *node) fromStandIn(m model.Message[any], o occasion) any {
+	r := n.r
+	if r.messages.isPlain() || !slices.Contains(r.newer.members, m.To) {
+		return m.Body
+	}
+	older, exists := r.forOldNode(m.Body)
+	if own, isFound := n.counterpart(m, o); isFound && !(exists && r.older.isSameBody(own, older)) {
+		return version.Twofold{Newer: m.Body, Older: own}
+	}
+	// An answer to a new node reaches an old one only after a rollback, which ends all real calls.
+	isUnknown := !exists && m.To != o.newSender
+	needsSender := hidesSender(m.Body) && r.misfit(m.Body) != nil // or it looks like a message of a node
+	if isUnknown || needsSender {
+		return version.Twofold{Newer: m.Body, Older: older, IsNew: !exists}
+	}
+	return m.Body
+}
+
+// counterpart returns what the older stand-in sends in place of a message, if the newer type cannot
+// tell. That is its only message on the same occasion that has the same receiver, and looks the same
+// to properties, or else has the same values in the fields that both versions have.
+func (n *node) counterpart(m model.Message[any], o occasion) (body any, isFound bool) {
+	r := n.r
+	common, gaps := r.inOlderType(m.Body)
+	if len(gaps) == 0 && len(r.messages.views) == 0 {
 		return nil, false
 	}
-	// A field that only the older version has can be the former name of a new one, unless all new
-	// fields are listed as added.
-	areAllAdded := len(r.messages.views) == 0 && r.messages.show(common).Lacks == ""
-	return common, len(gaps) == 0 || areAllAdded
+	var same, alike []any
+	for _, candidate := range n.sentByOlder(o, m.To) {
+		old := r.messages.show(candidate)
+		seen := old.Shown
+		if old.Lacks != "" {
+			seen, _ = r.messages.byName(candidate)
+		}
+		if old.Lacks == "" && r.newer.isSameBody(seen, m.Body) {
+			same = append(same, candidate)
+		}
+		if shared, _ := r.inOlderType(seen); r.older.isSameBody(shared, common) {
+			alike = append(alike, candidate)
+		}
+	}
+	for _, candidates := range [][]any{same, alike} {
+		if len(candidates) == 1 {
+			return candidates[0], true
+		}
+	}
+	return nil, false
 }
 
-// fromOutside returns what an old node gets of a stand-in's message that it cannot take. It returns
-// false for a request that the older version does not have, which no client can make there.
-func (n *node) fromOutside(m model.Message[any], misfit error) (body any, exists bool) {
-	body, exists = n.r.forOldNode(m.Body)
-	if !exists && n.r.parts[m.From-1] == version.Player {
-		panic(version.Refusal(fmt.Sprintf("the stand-in %s has only the newer version, and the search cannot tell what an older player "+
-			"answers in place of this message, because %v: keep the older answer until all nodes are upgraded, "+
-			"and check the change as a second upgrade", n.r.roleOf(m.From), misfit)))
+// sentByOlder returns the distinct bodies that the older stand-in can send to an agent on an
+// occasion, with any of its choices.
+func (n *node) sentByOlder(o occasion, to model.ID) (bodies []any) {
+	r := n.r
+	if o.repeat == nil || r.older.Sys.Has(n.id) != nil {
+		return nil
 	}
-	return body, exists
+	defer func() {
+		if recover() != nil { // the newer stand-in can have states for which the older one is not written
+			bodies = nil
+		}
+	}()
+	add := func(older any, _ *choice.Script) bool {
+		var state any
+		if o.state != nil {
+			state, _ = project(r.newer.encoders.States[n.id-1], r.older.States[n.id-1], o.state)
+		}
+		for _, m := range o.repeat(older.(model.Node), state).Sent {
+			isKnown := slices.ContainsFunc(bodies, func(b any) bool { return r.older.isSameBody(b, m.Body) })
+			if m.To == to && !isKnown {
+				bodies = append(bodies, m.Body)
+			}
+		}
+		return true
+	}
+	if pool := choice.PoolOf(r.older.Sys.Node(n.id)); pool != nil {
+		pool.Each(choice.InOrder, add)
+	} else {
+		add(r.older.Sys.Node(n.id), nil)
+	}
+	return bodies
 }
 
-func (r *rollout) roleOf(id model.ID) string { return r.newer.Sys.Node(id).Role() }
+func (r *release) isSameBody(a, b any) bool {
+	return bytes.Equal(encode(r.encoders.Body, a), encode(r.encoders.Body, b))
+}
 
-// OfArrival implements version.Agent.
-func (n *node) OfArrival(isOld bool, sender int, body any) version.Remark {
-	from := model.ID(sender)
-	isToOldNode := isOld && n.r.isStandIn(from)
-	isFromOldNode := version.IsOld(body) && n.r.isStandIn(n.id)
-	if !isToOldNode && !isFromOldNode {
+// OfCall implements version.Agent.
+func (n *node) OfCall(body any) version.Remark {
+	if both, isTwofold := body.(version.Twofold); !isTwofold || !both.IsNew {
 		return version.Remark{}
 	}
-	misfit := n.r.misfit(body)
-	if misfit == nil {
-		return version.Remark{}
-	}
-	if isFromOldNode {
-		return version.Remark{Text: fmt.Sprintf("what only the older version has in a message makes no difference to the stand-in %s, "+
-			"unless a view reads it", n.Role())}
-	}
-	if _, exists := n.r.forOldNode(body); exists {
-		return version.Remark{Text: fmt.Sprintf("an old node gets the messages of the stand-in %s without their new fields", n.r.roleOf(from))}
-	}
-	return version.Remark{IsCaveat: true, Text: fmt.Sprintf("old agents ignore the message %s of the stand-in %s, which they cannot take (%v): "+
-		"if clients send them another one in its place, also check the upgrade without this role in Rollout.Outside",
-		n.KindOf(body), n.r.roleOf(from), misfit)}
+	return version.Remark{IsCaveat: true, Text: fmt.Sprintf("old agents ignore the message %s of the stand-in %s, because they cannot take it (%v), "+
+		"and the search cannot tell which older message they get in its place: give that one a view, unless there is none",
+		n.KindOf(body), n.Role(), n.r.misfit(body))}
 }
 
 // OfAnswer implements version.Agent.
@@ -120,8 +194,8 @@ func (n *node) OfAnswer(body any, isAtOnce bool) version.Remark {
 		return version.Remark{}
 	}
 	if isAtOnce {
-		return version.Remark{Text: fmt.Sprintf("an answer to the stand-in %s in the step of its request is for that request, "+
-			"and not for one that another node has passed on", n.Role())}
+		return version.Remark{Text: fmt.Sprintf("if a node answers the stand-in %s while it handles a call, the answer is for that caller, "+
+			"and not for one who waits at another node", n.Role())}
 	}
 	other := n.r.older
 	if version.IsOld(body) {
@@ -129,5 +203,5 @@ func (n *node) OfAnswer(body any, isAtOnce bool) version.Remark {
 	}
 	return version.Remark{IsCaveat: true, Text: fmt.Sprintf("a node of the %s version drops the answer %s if the stand-in %s waits there "+
 		"and another node answers (%v): keep the answer the same in both versions, unless only the node that a client has called answers it",
-		other.name, n.KindOf(body), n.Role(), misfit)}
+		other.name, model.MessageKind(body), n.Role(), misfit)}
 }

@@ -29,8 +29,8 @@ func asking[M any](request, answer M, number func(M) int) model.System {
 }
 
 type (
-	plain   struct{ N int }
-	longer  struct{ N, Fee int }
+	plain  struct{ N int }
+	longer struct{ N, Fee int }
 	amount struct{ Amount int }
 
 	facelessLonger struct{ N, Fee int }
@@ -38,29 +38,60 @@ type (
 
 func (facelessLonger) HidesSender() {}
 
+// choosing gives the player of a system two answers.
+func choosing[M any](sys model.System, first, second M) model.System {
+	sys.Agents = []model.Node{sys.Agents[0], model.Named("hook", model.Choosing(func(c model.Chooser) model.Node {
+		return model.Of(agent[int, M]{receive: func(int, model.Message[M]) (int, []model.Message[M]) {
+			return 0, []model.Message[M]{{To: 1, Body: model.Choose(c, first, second)}}
+		}})
+	}))}
+	return sys
+}
+
 func TestAPlayerHasTheVersionOfItsNode(t *testing.T) {
 	short := asking(plain{7}, plain{7}, func(p plain) int { return p.N })
 	long := func(request, answer longer) model.System {
 		return asking(request, answer, func(p longer) int { return p.N })
 	}
+	inParts := func(request, answer longer) model.System {
+		return asking(request, answer, func(p longer) int { return p.N + p.Fee })
+	}
 	other := asking(amount{7}, amount{7}, func(p amount) int { return p.Amount })
-	viewed := outside
-	viewed.Views = []scenario.View{{Field: "Amount", Value: func(p plain) int { return p.N }}}
+	inCents := asking(plain{700}, plain{700}, func(p plain) int { return p.N / 100 })
+	viewing := func(field string, value any) scenario.Rollout {
+		return scenario.Rollout{Outside: outside.Outside, Views: []scenario.View{{Field: field, Value: value}}}
+	}
+	asAmount := viewing("Amount", func(p plain) int { return p.N })
+	seven := func(any) int { return 7 }
+	echoing := func(request any) model.System {
+		sys := knowing(asking(request, nil, seven))
+		sys.Agents[1] = model.Named("hook", model.Of(agent[int, any]{receive: func(_ int, m model.Message[any]) (int, []model.Message[any]) {
+			return 0, []model.Message[any]{{To: 1, Body: m.Body}}
+		}}))
+		return sys
+	}
 	for name, c := range map[string]struct {
 		older, newer model.System
 		rollout      scenario.Rollout
 		want         string
 	}{
-		"a new field in the request": {short, long(longer{7, 1}, longer{N: 7}), outside, "holds"},
-		"a new field in the answer":  {short, long(longer{N: 7}, longer{7, 1}), outside, "holds: without their new fields"},
-		"a wrong answer":             {short, long(longer{N: 7}, longer{6, 1}), outside, "violated: it gets 7"},
-		"a field is removed":         {long(longer{7, 1}, longer{7, 1}), short, outside, "holds: makes no difference to the stand-in hook"},
-		"a renamed field":            {short, other, outside, `error: does not supply the field "Amount"`},
-		"a renamed field, viewed":    {short, other, viewed, "error: cannot tell what an older player answers"},
+		"a new field in the request":   {short, long(longer{7, 1}, longer{N: 7}), outside, "holds"},
+		"a new field in the answer":    {short, long(longer{N: 7}, longer{7, 1}), outside, "holds"},
+		"a wrong answer":               {short, long(longer{N: 7}, longer{6, 1}), outside, "violated: it gets 7"},
+		"a field is removed":           {long(longer{7, 1}, longer{7, 1}), short, outside, "holds: changes nothing in a stand-in"},
+		"an old node reads its field":  {inParts(longer{N: 7}, longer{7, 1}), short, outside, "violated: it gets 7"},
+		"a view supplies a new field":  {short, inParts(longer{6, 1}, longer{6, 1}), viewing("", func(p plain) longer { return longer{p.N - 1, 1} }), "holds"},
+		"a renamed field":              {short, other, outside, `error: does not supply the field "Amount"`},
+		"a renamed field, viewed":      {short, other, asAmount, "holds"},
+		"another unit":                 {short, inCents, viewing("N", func(p plain) int { return 100 * p.N }), "holds"},
+		"a renamed kind of answer":     {asking[any](hello{}, plain{}, seven), asking[any](hello{}, amount{}, seven), outside, "holds"},
+		"a choice of the older player": {choosing(short, plain{7}, plain{6}), choosing(other, amount{7}, amount{7}), asAmount, "holds"},
+		"both players can err":         {choosing(short, plain{7}, plain{6}), choosing(other, amount{7}, amount{6}), asAmount, "violated: it gets 7"},
+		"a new kind of call":           {echoing(hello{}), echoing(amount{}), outside, "holds"},
 		"an anonymous answer": {
 			asking(faceless{7}, faceless{7}, func(p faceless) int { return p.N }),
 			asking(facelessLonger{N: 7}, facelessLonger{7, 1}, func(p facelessLonger) int { return p.N }),
-			outside, "holds: without their new fields",
+			outside, "holds",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -69,6 +100,12 @@ func TestAPlayerHasTheVersionOfItsNode(t *testing.T) {
 			}
 		})
 	}
+}
+
+// knowing returns a system that can take the kinds hello and plain.
+func knowing(sys model.System) model.System {
+	sys.Bodies = []any{hello{}, plain{}}
+	return sys
 }
 
 // calling returns a client that sends a request to agent 1. That passes it on to another agent, or
@@ -98,7 +135,8 @@ func TestAnAnswerPassesThroughTheNodeOfItsClient(t *testing.T) {
 		"another node answers":   {calling(plain{}, plain{}, 2), calling(longer{}, longer{Fee: 1}, 2), "a node of the older version drops the answer longer"},
 		"a field is removed":     {calling(longer{}, longer{Fee: 1}, 2), calling(plain{}, plain{}, 2), "a node of the newer version drops the answer longer"},
 		"a new field in a call":  {calling(plain{}, plain{}, 1), calling(longer{Fee: 1}, longer{}, 1), ""},
-		"a new kind of requests": {calling[any](plain{}, plain{}, 1), calling[any](hello{}, plain{}, 1), "old agents ignore the message hello"},
+		"a new kind of calls":    {knowing(calling[any](plain{}, plain{}, 1)), knowing(calling[any](amount{}, plain{}, 1)), "old agents ignore the message amount"},
+		"a renamed kind of call": {calling[any](hello{}, plain{}, 1), calling[any](amount{}, plain{}, 1), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, o := range []explorer.Options{{}, {Effort: 1}} {

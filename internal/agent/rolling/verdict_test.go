@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/scenario"
 )
@@ -46,6 +47,28 @@ func TestAnUpgradeThatChangesNothingIsNoStep(t *testing.T) {
 	}
 }
 
+// announcing sends a message when it restarts.
+type announcing struct{ durable[counter2, int] }
+
+func (announcing) Restart(self model.ID, _ []model.ID, _ int, s counter2) (counter2, []model.Message[int]) {
+	return s, []model.Message[int]{{To: 3 - self}}
+}
+
+func (announcing) Receive(s counter2, _ model.Message[int]) (counter2, []model.Message[int]) {
+	count2(&s)
+	return s, nil
+}
+
+func TestAPropertyOfMovesSeesWhatAnUpgradeSends(t *testing.T) {
+	silent := model.EveryStep("it is silent", func(before, after model.View) error { return failIf(len(after.InFlight()) > len(before.InFlight())) })
+	rises := model.EveryStep("it rises", func(before, after model.View) error {
+		return failIf(before.State(1) == after.State(1) && before.State(2) == after.State(2))
+	})
+	older := pair(acting(count1))
+	expect(t, rolling(t, older, pair(announcing{acting(count2)}, silent), scenario.Rollout{}), "violated: it is silent")
+	expect(t, rolling(t, older, pair(announcing{acting(count2)}, rises), scenario.Rollout{}), "holds")
+}
+
 // answering returns a node that asks once, and another that answers if it is willing.
 func answering(isWilling bool, migrations ...model.Migration) model.System {
 	var asker, answerer durable[bool, any]
@@ -58,7 +81,9 @@ func answering(isWilling bool, migrations ...model.Migration) model.System {
 		}
 		return true, []model.Message[any]{{To: 1, Body: plain{}}}
 	}
-	answerer.fresh = func(model.ID) (bool, []model.Message[any]) { return false, []model.Message[any]{{To: 1, Body: longer{}}} }
+	answerer.fresh = func(model.ID) (bool, []model.Message[any]) {
+		return false, []model.Message[any]{{To: 1, Body: longer{}}}
+	}
 	asker.upgrade.Migrations, answerer.upgrade.Migrations = migrations, migrations
 	return model.System{
 		Agents: []model.Node{model.Of(asker), model.Of(answerer)}, Values: []any{hello{}, plain{}, longer{}},
@@ -74,6 +99,19 @@ func TestNotesSayWhatWasNotChecked(t *testing.T) {
 	unrolled.Budgets = map[model.Budget]int{model.Rollbacks: 0}
 	mute := answering(true)
 	mute.Agents[0] = model.Of(durable[bool, any]{})
+	guarded := answering(true, model.Migration{Convert: func(b bool) (bool, error) { return !b, nil }})
+	guarded.Agents[0] = same.Agents[0]
+	guarded.Assumptions = []model.Assumption{{Name: "it has not changed sides", Holds: func(v model.View) bool {
+		return !model.StateOf[bool](v, 2) && !model.StateOf[bool](v, 1)
+	}}}
+	if r := expect(t, rolling(t, same, guarded, scenario.Rollout{}), "holds"); len(r.Notes) > 0 {
+		t.Errorf("agent 2 is never upgraded, but the notes are %q", r.Notes)
+	}
+	replaced := rolling(t, strict, strict, scenario.Rollout{})
+	replaced.Properties = same.Properties
+	if r := expect(t, replaced, "holds"); len(r.Notes) > 0 {
+		t.Errorf("both systems have the same properties, but the notes are %q", r.Notes)
+	}
 	for name, c := range map[string]struct {
 		older, newer model.System
 		want         string
@@ -94,6 +132,34 @@ func TestNotesSayWhatWasNotChecked(t *testing.T) {
 		}
 		if !isRight || len(r.Caveats) > 0 {
 			t.Errorf("%s: the notes are %q, and the caveats %v; want only %q", name, r.Notes, r.Caveats, c.want)
+		}
+	}
+}
+
+// With these counters, no search can list the states.
+func TestNotesAfterAProof(t *testing.T) {
+	longtest.Require(t)
+	large := func(isWilling bool, migrations ...model.Migration) model.System {
+		sys := answering(isWilling, migrations...)
+		sys.Properties = append(sys.Properties, model.EachAgent("it is small", func(_ model.ID, n int) error { return failIf(n > 9) }))
+		var counter durable[int, any]
+		counter.upgrade.Migrations = migrations
+		counter.actions = []model.Action[int, any]{{Name: "count", Do: func(n int) (int, []model.Message[any], bool) { return n + 1, nil, n < 9 }}}
+		sys.Agents = append(sys.Agents, slices.Repeat([]model.Node{model.Of(counter)}, 7)...)
+		return sys
+	}
+	for want, newer := range map[string]model.System{
+		"": large(true),
+		"only in the older version: the message plain of agent 2": large(false),
+		"no agent is rolled back":                                 large(true, model.Migration{}),
+	} {
+		r, err := explorer.Explore(t.Context(), rolling(t, large(true), newer, scenario.Rollout{}), explorer.Options{Effort: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		notes := strings.Join(r.Notes, "\n")
+		if r.Verdict != explorer.Holds || !r.Effort.IsSymbolic || !strings.Contains(notes, want) || (want == "") != (notes == "") {
+			t.Errorf("got %s with the notes %q, want a symbolic proof with %q", r.Verdict, notes, want)
 		}
 	}
 }
@@ -121,5 +187,11 @@ func TestEachSmallerSettingHasAnUpgrade(t *testing.T) {
 	i := slices.IndexFunc(axes, func(a smaller.Axis) bool { return a.Name == "max-upgrades" })
 	if i < 0 || axes[i].Least != 1 {
 		t.Errorf("the values that can be lowered are %+v", axes)
+	}
+
+	sys.Budgets[model.Upgrades] = 1
+	space, _ = smaller.New(&sys, nil, smaller.Sizes)
+	if err := space.Check(smaller.Setting{"max-upgrades": 1}); err != nil {
+		t.Error(err)
 	}
 }

@@ -49,6 +49,9 @@ func (r *rollout) newLens(older, newer *canonical.Codec) *lens {
 // types and the sentinel errors of either version, even if both share it.
 func (l *lens) isTrivial() bool { return l.older.Type() == l.newer.Type() && !l.older.HasIdentities() }
 
+// isPlain reports whether properties also see each value as it is.
+func (l *lens) isPlain() bool { return l.isTrivial() && len(l.views) == 0 }
+
 // show returns a value of the older version, together with what properties see of it.
 func (l *lens) show(value any) version.Old {
 	shown, gaps := l.byName(value)
@@ -69,12 +72,18 @@ func (l *lens) byName(value any) (shown any, gaps []canonical.Gap) {
 	if l.isTrivial() {
 		return value, nil
 	}
-	text := encode(l.older, value)
-	shown, gaps, err := l.newer.ConvertCommon(l.older.Schema(), text)
+	return project(l.older, l.newer, value)
+}
+
+// project returns what another type has in common with a value, and what else it has. from is one of
+// release.encoders.
+func project(from, to *canonical.Codec, value any) (common any, gaps []canonical.Gap) {
+	text := encode(from, value)
+	common, gaps, err := to.ConvertCommon(from.Schema(), text)
 	if err != nil {
 		panic(&call.ValueError{Err: err})
 	}
-	return shown, gaps
+	return common, gaps
 }
 
 // isSupplied reports whether the user has said what the older version has in a field.

@@ -23,6 +23,7 @@ const (
 	starts       = "starts"
 	budgetPrefix = "max-"
 	timeoutsName = budgetPrefix + "timeouts"
+	upgradesName = budgetPrefix + "upgrades"
 )
 
 // String returns the values in the order of their names: "agents=3 max-timeouts=1".
@@ -140,7 +141,8 @@ func (s *Space) add(name string, least, value int, isSize bool) {
 			a.values = append(a.values, n)
 		}
 	}
-	if len(a.values) > 0 {
+	// Check must know the budget of upgrades even if it is 1: released tests can name it with that value.
+	if len(a.values) > 0 || (name == upgradesName && a.top > 0) {
 		s.axes = append(s.axes, a)
 	}
 }
@@ -163,6 +165,9 @@ type Axis struct {
 func (s *Space) Axes() (axes []Axis) {
 	var last []Axis
 	for _, a := range s.axes {
+		if len(a.values) == 0 {
+			continue
+		}
 		axis := Axis{a.name, a.values[0], a.top, strings.HasPrefix(a.name, budgetPrefix)}
 		if a.name == timeoutsName {
 			last = append(last, axis)

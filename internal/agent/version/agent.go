@@ -3,36 +3,28 @@ package version
 // Agent is what a verdict needs to know about an agent of a rolling upgrade. The model.Versions of
 // each such agent implements it. Its methods are pure, and take values as a search stores them.
 type Agent interface {
-	Part() Part
+	IsStandIn() bool
 
-	// OlderProperties returns the names of the properties of the older system.
-	OlderProperties() []string
+	// DroppedProperties returns the names of the properties that only the older system has.
+	DroppedProperties() []string
 
-	// KindOf returns the kind of a message: that of the newer version, if it can take the message.
+	// KindOf returns the kind of a message: that of its newer form, if it has one.
 	KindOf(body any) string
 
-	// OfArrival returns the remark about a message that one version of this agent has received.
-	OfArrival(isOld bool, sender int, body any) Remark
+	// OfCall returns the remark about a message that this stand-in sends.
+	OfCall(body any) Remark
 
-	// OfAnswer returns the remark about a message to this client, which also calls other agents than
-	// the sender. isAtOnce says that it was sent in a step that has handled a message of this client.
+	// OfAnswer returns the remark about a message to this stand-in, which also calls other agents than
+	// the sender. isAtOnce says that the sender was handling a message of this stand-in.
 	OfAnswer(body any, isAtOnce bool) Remark
 
-	// OfUpgrade returns the remark about the upgrade from a state. It has one only if the two types of
-	// the agent's state DiffersOnlyInNames.
-	OfUpgrade(state any, incarnation int) Remark
+	// DiffersOnlyInNames reports whether a node could tell the disks of the two versions apart only by
+	// the names and packages of their types.
 	DiffersOnlyInNames() bool
+
+	// OfUpgrade returns the remark about the upgrade from a state, for an agent that DiffersOnlyInNames.
+	OfUpgrade(state any, incarnation int) Remark
 }
-
-// Part says what an agent is in a real cluster.
-type Part int
-
-// The parts. A stand-in is a Client if it can send without having received anything.
-const (
-	Member Part = iota // a node runs it
-	Player
-	Client
-)
 
 // Remark is what a verdict must say about a move. If it has no text, there is nothing to say.
 type Remark struct {

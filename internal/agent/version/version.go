@@ -26,17 +26,25 @@ type Old struct {
 // Wrapped is for package canonical. A replay needs the remark to tell equal messages apart.
 func (o Old) Wrapped() canonical.Wrapped { return canonical.Wrapped{Value: o.Value, Remark: oldRemark} }
 
-// Signed is a message body of the newer version whose sender a search keeps, although the body is
-// model.Anonymous.
-type Signed struct{ Value any }
+// Twofold is the body of a stand-in's message, if an old node gets something else than its
+// conversion. All others get and see Newer.
+type Twofold struct {
+	Newer, Older any
+	IsNew        bool // no older form is known, so an old node gets nothing
+}
 
-// Wrapped is for package canonical.
-func (s Signed) Wrapped() canonical.Wrapped { return canonical.Wrapped{Value: s.Value} }
+// Wrapped is for package canonical. A replay needs the remark to tell equal messages apart.
+func (t Twofold) Wrapped() canonical.Wrapped {
+	if t.IsNew {
+		return canonical.Wrapped{Value: t.Newer, Remark: " (not for the older version)"}
+	}
+	return canonical.Wrapped{Value: t.Newer, Remark: " (for the older version: " + canonical.Format(t.Older) + ")"}
+}
 
-// IsWrapped reports whether a value is an Old or a Signed.
+// IsWrapped reports whether a value is an Old or a Twofold.
 func IsWrapped(v any) bool {
-	_, isSigned := v.(Signed)
-	return isSigned || IsOld(v)
+	_, isTwofold := v.(Twofold)
+	return isTwofold || IsOld(v)
 }
 
 // IsOld reports whether a value is of the older version.
@@ -50,8 +58,8 @@ func Own(v any) any {
 	switch wrapped := v.(type) {
 	case Old:
 		return wrapped.Value
-	case Signed:
-		return wrapped.Value
+	case Twofold:
+		return wrapped.Newer
 	}
 	return v
 }
