@@ -27,7 +27,7 @@ func (w *walker) explain(s *story.Story) {
 	}
 	s.End.Kind = properties[i].Kind.String()
 	if properties[i].Kind.Liveness() {
-		s.End.Note = w.faultNote(s.LoopFrom)
+		s.End.Note = w.faultNote(properties[i], s.LoopFrom)
 	}
 	if staysInLastState(properties[i].Kind, s) {
 		s.End.Stuck = w.stuck()

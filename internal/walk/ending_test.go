@@ -102,7 +102,7 @@ func TestAStuckRunEndsWithItsStates(t *testing.T) {
     not delivered:
     agent 1 → agent 2  "copy"  (sent in move 1; the receiver is down from move 2 on)
     agent 3 → agent 2  "get"  (sent in move 3; the receiver is down from move 2 on)
-    cannot happen any more, or would change nothing:
+    cannot happen in this state, or would change nothing:
     agent 2            forget
     agent 3            forget
     agent 4            forget
@@ -110,5 +110,48 @@ func TestAStuckRunEndsWithItsStates(t *testing.T) {
     agent 1            forget`)
 	if s := along(&sys, path[:3], "copied"); s.End.Stuck != nil {
 		t.Error("the run is called stuck, although a message must still arrive")
+	}
+}
+
+func TestAnActionThatAnotherCanEnableIsNotGoneForGood(t *testing.T) {
+	sys := model.System{Agents: []model.Node{model.Of(requester{})}}
+	sys.Properties = []model.Property{model.Eventually("done", func(model.View) bool { return false })}
+	checkEnding(t, sys, "done", nil, `
+    the last state, which can last for ever:
+    agent 1  false
+    cannot happen in this state, or would change nothing:
+    agent 1  retry
+    network  the delivery of a new message, because none is on its way
+    can happen, but need not, because the action is not marked Fair:
+    agent 1  request`)
+}
+
+// requester can retry once it has made a request.
+type requester struct{}
+
+func (requester) Fresh(model.ID, []model.ID, int) (bool, []model.Message[string]) { return false, nil }
+
+func (requester) Receive(waits bool, _ model.Message[string]) (bool, []model.Message[string]) {
+	return waits, nil
+}
+
+func (requester) Actions() []model.Action[bool, string] {
+	request := []model.Message[string]{{To: 1, Body: "get"}}
+	return []model.Action[bool, string]{
+		{Name: "request", Do: func(waits bool) (bool, []model.Message[string], bool) { return true, request, !waits }},
+		{Name: "retry", Do: func(waits bool) (bool, []model.Message[string], bool) { return true, request, waits }},
+	}
+}
+
+// The second answer adds nothing to a set.
+func TestAMessageThatIsAnsweredAgainIsNotIgnored(t *testing.T) {
+	sys := relays()
+	sys.Network = model.Set
+	put := delivery("3->1", "put")
+	ok := delivery("1->3", "ok")
+	again := along(&sys, []trace.Step{put, ok, ok}, "").Steps[2]
+	text := strings.Join(append(again.Changes, again.Details...), "; ")
+	if !strings.Contains(text, `sends "get"`) || strings.Contains(text, "is ignored") || strings.Contains(text, "does nothing") {
+		t.Errorf("the second delivery is told as: %s", text)
 	}
 }

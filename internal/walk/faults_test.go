@@ -38,3 +38,24 @@ func TestFaultNote(t *testing.T) {
 		}
 	}
 }
+
+func TestAPropertyIsNotToldToAskWhatItAsks(t *testing.T) {
+	never := func(model.View) bool { return false }
+	isGone := func(v model.View) bool { return v.Crashed(2) }
+	for _, c := range []struct {
+		property model.Property
+		asks     bool
+	}{
+		{model.Eventually("does not ask", never), false},
+		{model.Eventually("asks in its goal", isGone), true},
+		{model.LeadsTo("asks in its condition", func(v model.View) bool { return !isGone(v) }, never), true},
+		{model.LeadsTo("asks only at the start", func(v model.View) bool { return len(v.InFlight()) == 0 && !isGone(v) }, never), true},
+	} {
+		sys := model.System{Agents: []model.Node{model.Of(worker{}), model.Of(worker{})}, Crash: []model.ID{1}}
+		sys.Properties = []model.Property{c.property}
+		note := along(&sys, stepsOf("order by 1", "Crash 1"), c.property.Name).End.Note
+		if !strings.Contains(note, "agent 1 never comes back") || strings.Contains(note, "View.Crashed") == c.asks {
+			t.Errorf("the property %s, and the note is %q", c.property.Name, note)
+		}
+	}
+}

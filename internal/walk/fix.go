@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/diff"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
@@ -91,7 +92,7 @@ func isSameMessage(a, b model.Message[any]) bool {
 }
 
 // refusal describes why the fixed twin cannot make a move. It returns "" unless that twin has the
-// action or the message, because another name or another budget of faults is no decision of an agent.
+// action, or refuses the message: another name, network or budget of faults is no decision of an agent.
 func (t twins) refusal(possible []stepper.Choice) string {
 	m := t.broken.made.Move
 	choosesOtherwise := slices.ContainsFunc(possible, func(c stepper.Choice) bool {
@@ -99,7 +100,9 @@ func (t twins) refusal(possible []stepper.Choice) string {
 		return isSameMove(m, c.Move)
 	})
 	isItsAction := func(a model.NodeAction) bool { return a.Name == m.Action }
-	isItsMessage := func(other model.Message[any]) bool { return isSameMessage(messageOf(m), other) }
+	isRefused := func(other model.Message[any]) bool {
+		return isSameMessage(messageOf(m), other) && t.fixed.refuses(other)
+	}
 	switch {
 	case choosesOtherwise && m.Choice != "":
 		return "cannot choose " + m.Choice
@@ -107,10 +110,18 @@ func (t twins) refusal(possible []stepper.Choice) string {
 		return ""
 	case m.Kind == model.Act && slices.ContainsFunc(t.fixed.System().Node(m.To).Actions(), isItsAction):
 		return "cannot take this action in this state"
-	case m.Kind == model.Deliver && slices.ContainsFunc(t.fixed.Network(t.fixed.at), isItsMessage):
+	case m.Kind == model.Deliver && slices.ContainsFunc(t.fixed.Network(t.fixed.at), isRefused):
 		return "does not accept this message yet"
 	}
 	return ""
+}
+
+// refuses reports whether the receiver of a message in flight does not accept it now.
+func (t twin) refuses(m model.Message[any]) bool {
+	refuses, _ := call.Guard(call.Site{Agent: m.To, What: "Accepts"}, call.DefaultLimit, func() (bool, error) {
+		return !t.System().Node(m.To).Accepts(t.Local(t.at, m.To).State, m), nil
+	})
+	return refuses
 }
 
 // differences describes what the fixed twin does otherwise in its move.

@@ -168,3 +168,28 @@ func TestAFixAmongMessagesThatLookAlike(t *testing.T) {
 		t.Errorf("the mark is %q", text)
 	}
 }
+
+// orderly is an acceptor that lets a message wait until it has promised its ballot.
+type orderly struct{ acceptor }
+
+func (orderly) Accepts(p promise, m model.Message[proposal]) bool {
+	return m.Body.Type == "prepare" || p.Ballot >= m.Body.Ballot
+}
+
+func TestOnlyAnAgentIsSaidNotToAcceptAMessage(t *testing.T) {
+	agent := acceptor{[]model.Message[proposal]{{To: 2, Body: proposal{"prepare", 1}}, {To: 2, Body: proposal{"accept", 1}}}}
+	broken := &model.System{Agents: []model.Node{model.Of(agent), model.Of(agent)}}
+	path := stepsOf(model.Move{Kind: model.Deliver, From: 1, To: 2, Body: agent.sent[1].Body}.Label())
+	for _, c := range []struct {
+		name  string
+		fixed model.System
+		want  string
+	}{
+		{"the receiver waits", model.System{Agents: []model.Node{model.Of(agent), model.Of(orderly{agent})}}, "does not accept this message yet"},
+		{"the network keeps the order", model.System{Agents: broken.Agents, Network: model.Fifo}, ""},
+	} {
+		if _, text := walk.FindFix(broken, &c.fixed, nil, path); text != c.want {
+			t.Errorf("%s: the fix is %q, want %q", c.name, text, c.want)
+		}
+	}
+}

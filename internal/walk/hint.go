@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/stepper"
 )
 
 // addHint looks for a common mistake: an agent acts on a message without adopting its round or term. Correct agents also leave
@@ -25,7 +26,7 @@ func (w *walker) addHint(q *question, s *story.Story) {
 			continue
 		}
 		for _, number := range canonical.Brief(e.move.Body) {
-			kept, isKept := w.keptBelow(e, number)
+			kept, isKept := w.keptBelow(i, number)
 			if !isKept {
 				continue
 			}
@@ -42,21 +43,26 @@ func (w *walker) addHint(q *question, s *story.Story) {
 	}
 }
 
-// keptBelow returns the value of the field with the name of a number, if the agent has it before a move and at the end, and
-// it is less than the number.
-func (w *walker) keptBelow(e effect, number canonical.Field) (text string, ok bool) {
+// keptBelow returns the value of the field with the name of a number, if it is less than the number,
+// and the agent has it from before the move with an index to the end.
+func (w *walker) keptBelow(move int, number canonical.Field) (text string, ok bool) {
 	isNested := strings.Contains(number.Name, ".") // canonical.With would also replace its neighbours
 	if number.Kind != canonical.Number || number.Name == "" || isNested {
 		return "", false
 	}
-	before, _ := textOf(canonical.Brief(w.stepper.Present(e.before, e.agent)), number.Name)
+	e := w.effects[move]
+	valueIn := func(at stepper.State) string {
+		text, _ := textOf(canonical.Brief(w.stepper.Present(at, e.agent)), number.Name)
+		return text
+	}
+	before := valueIn(e.before)
 	own, ownErr := strconv.Atoi(before)
 	carried, carriedErr := strconv.Atoi(number.Text)
 	if ownErr != nil || carriedErr != nil || own >= carried {
 		return "", false
 	}
-	last, _ := textOf(canonical.Brief(w.stepper.Present(w.end, e.agent)), number.Name)
-	return before, last == before
+	findsOther := func(later effect) bool { return later.agent == e.agent && valueIn(later.before) != before }
+	return before, valueIn(w.end) == before && !slices.ContainsFunc(w.effects[move+1:], findsOther)
 }
 
 // adopterOf returns the state after a move in which a peer of an agent takes a number into the field of its name.

@@ -78,3 +78,21 @@ func TestTheHintNeedsEvidence(t *testing.T) {
 		}
 	}
 }
+
+// The field is 0 before the move and at the end, but only because a wipe has erased the update.
+func TestAnUpdateThatIsLostLaterGetsNoHint(t *testing.T) {
+	prepare := model.Message[proposal]{To: 2, Body: proposal{"prepare", 2}}
+	node := model.Of(acceptor{[]model.Message[proposal]{prepare}})
+	sys := model.System{Agents: []model.Node{node, node}, Wipe: []model.ID{2}}
+	sys.Properties = []model.Property{model.Always("it remembers", func(v model.View) error {
+		if len(v.InFlight()) == 0 && model.StateOf[promise](v, 2).Ballot < 2 {
+			return errors.New("the promise is gone")
+		}
+		return nil
+	})}
+	path := stepsOf(model.Move{Kind: model.Deliver, From: 1, To: 2, Body: prepare.Body}.Label(), "Wipe 2")
+	first := along(&sys, path, "it remembers").Steps[0]
+	if first.Hint != "" || first.Changes[0] != "Ballot 0 → 2" {
+		t.Errorf("the move has the changes %q, and the hint %q", first.Changes, first.Hint)
+	}
+}

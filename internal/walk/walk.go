@@ -196,20 +196,23 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 	e.fields, e.observed = changedFields(s, start, at, choice), diff.Named(s.Memory(at), s.Memory(choice.Next), w.namer)
 	w.effects = append(w.effects, e)
 
-	sends, restarts := w.SentIn(s, at, choice), restarted(w.sys, at, choice)
+	added, inOrder := w.SentIn(s, at, choice), w.sentInOrder(choice)
+	sends, restarts := added, restarted(w.sys, at, choice)
+	if len(added) == 0 && len(e.fields) == 0 { // an agent that repeats what a set has already does not ignore its message
+		sends = inOrder
+	}
 	e.fields.describe(&step, func(string) bool { return false })
 	if len(step.Changes) == 0 {
 		step.Changes = describeUnchanged(w.sys, m, sends, restarts, at.Local(m.To) != choice.Next.Local(m.To))
 	}
 	step.Details = append(step.Details, w.details(e, sends, restarts)...)
 	step.Updates = w.updates(at, choice.Next)
-	inOrder := w.sentInOrder(choice)
 	for _, sent := range inOrder {
 		step.Sends = append(step.Sends, sent.Kind)
 	}
 	slices.Sort(step.Sends)
 	step.Sends = slices.Compact(step.Sends)
-	messages.send(sends, inOrder, number)
+	messages.send(added, inOrder, number)
 	messages.cut(s.Cuts(choice.Next), number)
 	return step
 }

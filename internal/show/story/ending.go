@@ -104,7 +104,11 @@ func (s *Story) Impasse() []Section {
 		}
 		return section
 	}
-	impossible := section("cannot happen any more, or would change nothing:", stuck.Impossible)
+	when := "any more"
+	if len(stuck.Unfair) > 0 { // such an action can enable the others
+		when = "in this state"
+	}
+	impossible := section("cannot happen "+when+", or would change nothing:", stuck.Impossible)
 	if !slices.ContainsFunc(s.Messages, Message.IsUndelivered) {
 		impossible.Entries = append(impossible.Entries, Entry{"network", []string{"the delivery of a new message, because none is on its way"}})
 	}
