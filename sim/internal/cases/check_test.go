@@ -255,3 +255,19 @@ func TestBetweenTestsOfServices(t *testing.T) {
 	violates(t, only(sim.AllFaults, 100), "durable", counter("sync of the file"))
 	checkService()
 }
+
+// Without a check of Eventually, a deadlock still fails a test whose operation it blocks.
+func TestTheWarningAboutDeadlocksExceptsOperations(t *testing.T) {
+	setup := func(isLocked bool) func(*sim.World) {
+		return func(w *sim.World) {
+			w.Node(func(*sim.Node) {})
+			w.Operation("drain", 5, func(*sim.Node, int) {
+				if isLocked {
+					select {}
+				}
+			})
+		}
+	}
+	violates(t, only(0, 10), "operations return", setup(true))
+	contains(t, passes(t, only(0, 10), setup(false)).Text, "it would pass with a deadlock that blocks no operation")
+}

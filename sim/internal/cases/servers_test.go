@@ -176,7 +176,8 @@ func TestStoryNamesTheWrongDisk(t *testing.T) {
 		}
 	}
 	violates(t, only(0, 1), "it is there", setup("db/host"), "looks for db/host on its own disk, but node 1 has it")
-	violates(t, only(0, 1), "it is there", setup("db/new"), "looks for db on its own disk")
+	violates(t, only(0, 1), "it is there", setup("db/new"), "looks for db on its own disk",
+		"if this code is the node's server") // it is not: the check itself reads the file
 	r := violates(t, only(0, 1), "it is there", setup("other"))
 	if strings.Contains(r.Text, "own disk") {
 		t.Error("the story blames the test for a file that no node has")

@@ -90,7 +90,7 @@ func (h host) Resolves(p *kernel.Process, name string) {
 			continue
 		}
 		h.hasToldWrongDisk = true
-		text := fmt.Sprintf("looks for %s on its own disk, but %s has it: call the node's server with Servers.On",
+		text := fmt.Sprintf("looks for %s on its own disk, but %s has it: if this code is the node's server, call it with Servers.On",
 			strings.TrimPrefix(missing, h.system.Folder+"/"), story.Name(owner))
 		h.tell(story.Event{Kind: story.Note, Text: text}, h.stack())
 		return
