@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/schedule"
@@ -41,10 +42,7 @@ func searchNotes(t *setup.Test, r *Verdict) []string {
 	case report.Violation != nil:
 		return violationNotes(t, r)
 	case report.Verdict == explorer.Violated, isSampled(report) && !Passes(report): // something was never reached
-		if r.Env.LeftOut.HasCutSleep {
-			return append(errorNotes(r, true), "Some waits were left out, because a loop ticks too often without making a call: let it sleep longer.")
-		}
-		return append(errorNotes(r, true), "If this error is a correct result, return nil from Do.")
+		return unreachedNotes(r)
 	case !report.Complete && !isSampled(report):
 		return slices.Concat(extent(t, r), refutedNotes(r).texts(), []string{sizeNote(t, r)})
 	}
@@ -64,6 +62,26 @@ func searchNotes(t *setup.Test, r *Verdict) []string {
 		lines = append(lines, failures...)
 	}
 	return lines
+}
+
+// unreachedNotes returns the errors of the jobs, and what can have kept a search from a goal.
+func unreachedNotes(r *Verdict) []string {
+	lines := errorNotes(r, true)
+	switch {
+	case r.Env.LeftOut.HasCutSleep:
+		return append(lines, "Some waits were left out, because a loop ticks too often without making a call: let it sleep longer.")
+	case len(lines) > 0 && r.hasJobWithoutSuccess():
+		return append(lines, "If this error is a correct result, return nil from Do.")
+	}
+	return lines
+}
+
+// hasJobWithoutSuccess reports whether some job has succeeded in no execution.
+func (r *Verdict) hasJobWithoutSuccess() bool {
+	return slices.ContainsFunc(r.Report.Properties, func(p explorer.PropertyReport) bool {
+		isOfJob := slices.ContainsFunc(r.Env.Judge.All, func(q judge.Property) bool { return q.Name == p.Name && q.Job >= 0 })
+		return isOfJob && p.Verdict != explorer.Holds
+	})
 }
 
 // boundTable has a row for each field of service.Bounds: what it leaves out, for verdicts and for the manual.

@@ -144,3 +144,30 @@ func TestPathNamesAJobThatNeverStarts(t *testing.T) {
 		t.Error("the path does not say why sweep is missing")
 	}
 }
+
+func TestOnlyAJobThatAlwaysFailsGetsAdviceAboutItsError(t *testing.T) {
+	rows := service.NewFake("rows", 0)
+	answers := func(err error) func(context.Context) error {
+		return func(ctx context.Context) error {
+			return errors.Join(service.Do(ctx, rows, "Get", func(*int) error { return nil }), err)
+		}
+	}
+	filled := properties{model.Sometimes("filled", func(v model.View) bool { return rows.In(v) == 1 })}
+	for name, c := range map[string]struct {
+		err    error
+		faults service.Faults
+	}{
+		"the job always fails":            {err: errors.New("sold out")},
+		"no job fails":                    {},
+		"the job fails only by a timeout": {faults: service.Faults{Timeouts: 1}},
+	} {
+		r, text := service.Explore(t, plain{
+			New:   func(testing.TB) (s none) { return s },
+			Fakes: fakes{rows}, Jobs: jobs{request("get", answers(c.err))}, Faults: &c.faults, Properties: filled,
+		})
+		isAdvised := strings.Contains(text, "If this error is a correct result")
+		if r.Verdict != explorer.Violated || isAdvised != (c.err != nil) {
+			t.Errorf("%s: the verdict is %s, with\n%s", name, r.Verdict, text)
+		}
+	}
+}
