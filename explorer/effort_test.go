@@ -238,6 +238,7 @@ func TestEffortWithoutMemoryEndsEarly(t *testing.T) {
 	if len(r.Bounds) != 1 || r.Bounds[0].Name != "memory" {
 		t.Errorf("the bounds are %+v", r.Bounds)
 	}
+	checkText(t, "the limit is the user's, not the machine's", strings.Join(r.Notes, "\n"), "so a higher limit can get further", true)
 }
 
 // In each of these systems, something other than the number of states or handlers' calls grows. Unless that is counted

@@ -90,7 +90,7 @@ func unchecked(r *explorer.Report, proved []explorer.PropertyReport, properties 
 	if !slices.ContainsFunc(r.Properties, canFail) {
 		return "The case checks nothing, because its only properties are of the kind Sometimes, and the sample has reached none of them."
 	}
-	if gaps := caveats.Others(r, r.Unexercised); len(gaps) > 0 {
+	if gaps := caveats.Unexercised(r); len(gaps) > 0 {
 		return "The case has not checked its setting, because " + strings.Join(gaps, ", and ") + "."
 	}
 	if r.States > 0 && r.Transitions == 0 && r.Verdict == explorer.Incomplete && r.Effort == nil && proved == nil {

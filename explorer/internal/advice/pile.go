@@ -11,7 +11,6 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/knob"
-	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -52,9 +51,23 @@ func growthOfPile(s *search.Search) string {
 // moveName quotes a move. The label of an action ends with the ID of its agent, which reads like an argument.
 func moveName(sys global.System, m global.Move) string {
 	if m.Kind == model.Act {
-		return strconv.Quote(m.Action) + " of " + sys.Model.NameOf(model.ID(m.Agent+1))
+		return actionName(sys, m.Agent, m.Action)
 	}
 	return strconv.Quote(sys.ModelMove(m).Label())
+}
+
+func actionName(sys global.System, agent int, action string) string {
+	return strconv.Quote(action) + " of " + sys.Model.NameOf(model.ID(agent+1))
+}
+
+// actionOf returns the declaration of the action that a move takes, or the zero value.
+func actionOf(sys global.System, m global.Move) model.NodeAction {
+	for _, a := range sys.Model.Agents[m.Agent].Actions() {
+		if m.Kind == model.Act && a.Name == m.Action {
+			return a
+		}
+	}
+	return model.NodeAction{}
 }
 
 const suspicion = "if nothing limits it, the search never ends"
@@ -78,9 +91,7 @@ func messageName(sys global.System, message uint32) string {
 
 // cureOfLoop names only settings that end the loop of a pile.
 func cureOfLoop(s *search.Search, p *search.Pile) string {
-	hasTimer := slices.ContainsFunc(p.Loop, func(m global.Move) bool {
-		return m.Kind == model.Act && timeouts.HasTimer(s.Sys.Model.Agents[m.Agent])
-	})
+	hasTimer := slices.ContainsFunc(p.Loop, func(m global.Move) bool { return actionOf(s.Sys, m).Kind == model.Timer })
 	cure := "limit how often it is sent"
 	switch {
 	case p.HasFault():

@@ -21,13 +21,19 @@ const (
 	keptPaths    = 8  // for each quantity and number of raises
 )
 
-// Pump returns the name of a value that seems to grow without end, or "". Without one, pilesUp
-// reports whether the number of copies of a message does. Pump goes on until a limit of the search,
-// unless it finds such a value. With shifts, it ignores the values of the type model.Counter.
-func Pump(s *search.Search, shifts bool) (value string, pilesUp bool, err error) {
+// Endless is what seems to grow without end.
+type Endless struct {
+	Value        string // the name of a value, or ""
+	IsOfObserver bool   // that value is in the observer's state
+	PilesUp      bool   // no value does, but the number of copies of a message
+}
+
+// Pump looks for what grows without end. It goes on until a limit of the search, unless it finds such
+// a value. With shifts, it ignores the values of the type model.Counter.
+func Pump(s *search.Search, shifts bool) (Endless, error) {
 	starts, err := s.Begin()
 	if err != nil {
-		return "", false, s.Finish(err)
+		return Endless{}, s.Finish(err)
 	}
 	p := &pump{
 		Search: s, shifts: shifts, random: rand.New(rand.NewPCG(0, 0)),
@@ -44,9 +50,9 @@ func Pump(s *search.Search, shifts bool) (value string, pilesUp bool, err error)
 		return nil
 	})
 	if err != nil {
-		return "", pile.isEndless(), s.Finish(err)
+		return Endless{PilesUp: pile.isEndless()}, s.Finish(err)
 	}
-	return p.endless.name + " of " + p.endless.owner(s.Sys.Model), false, nil
+	return Endless{Value: p.endless.name + " of " + p.endless.owner(s.Sys.Model), IsOfObserver: p.endless.holder == inObserver}, nil
 }
 
 // pump is the state of Pump.

@@ -28,34 +28,56 @@ func plainGrowth(s *search.Search) string {
 	return slices.Min(fields) + " keeps growing, and its type is not model.Counter"
 }
 
-// counterBehind names the counter that is farthest behind another in a state of the last complete level. It returns "" if they differ
-// by no more than they do between two elections.
-func counterBehind(s *search.Search) (text string) {
+// counterBehind names the counter that is farthest behind another in a state of the last complete
+// level. It returns "" if they differ by no more than they do between two elections, or than they did
+// at half the depth.
+func counterBehind(s *search.Search) string {
 	const usualGap = 2
 	if s.Found == nil || s.Deepest == 0 {
 		return ""
 	}
-	type field struct {
-		name string
-		n    int
+	earlier, last := widestGap(s, (s.Deepest-1)/2), widestGap(s, s.Deepest-1)
+	if last.width() <= max(usualGap, earlier.width()) {
+		return ""
 	}
-	widest := usualGap
-	s.Found.Level(s.Deepest-1, scanned/16, true, func(f *global.State) {
-		var fields []field
+	verb := "is only at"
+	if last.low == earlier.low {
+		verb = "stays at"
+	}
+	return fmt.Sprintf("%s %s %d while %s reaches %d; such states are never folded, but an effort looks for loops among them",
+		last.low.name, verb, last.low.n, last.high.name, last.high.n)
+}
+
+// counter is a field of the type model.Counter, with its value.
+type counter struct {
+	name string
+	n    int
+}
+
+// gap contains the lowest and the highest counter of a state.
+type gap struct{ low, high counter }
+
+func (g gap) width() int { return g.high.n - g.low.n }
+
+// widestGap returns the widest gap among the agents that run, in the first states of a level.
+func widestGap(s *search.Search, level int) (widest gap) {
+	s.Found.Level(level, scanned/16, true, func(f *global.State) {
+		var counters []counter
 		for a, state := range f.Agents {
 			measureLocal(s.Sys, a, state, func(name string, n int, isCounter bool) {
 				if isCounter && !s.Sys.Agents[a].States[state].Crashed {
-					fields = append(fields, field{name + " of " + s.Sys.Model.NameOf(model.ID(a+1)), n})
+					counters = append(counters, counter{name + " of " + s.Sys.Model.NameOf(model.ID(a+1)), n})
 				}
 			})
 		}
-		slices.SortFunc(fields, func(a, b field) int { return cmp.Or(a.n-b.n, strings.Compare(a.name, b.name)) })
-		if len(fields) == 0 || fields[len(fields)-1].n-fields[0].n <= widest {
+		if len(counters) == 0 {
 			return
 		}
-		low, high := fields[0], fields[len(fields)-1]
-		widest = high.n - low.n
-		text = fmt.Sprintf("%s stays at %d while %s reaches %d; such states are never folded, but an effort looks for loops among them", low.name, low.n, high.name, high.n)
+		slices.SortFunc(counters, func(a, b counter) int { return cmp.Or(a.n-b.n, strings.Compare(a.name, b.name)) })
+		g := gap{counters[0], counters[len(counters)-1]}
+		if g.width() > widest.width() {
+			widest = g
+		}
 	})
-	return text
+	return widest
 }

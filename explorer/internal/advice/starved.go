@@ -11,8 +11,9 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// OfLasso returns a sentence about the fair timers that only model.System.TimersLast keeps from expiring in the loop of a lasso, or
-// none. The lasso can be nil.
+// OfLasso returns a sentence about the fair timers that wait for messages in every state of the loop
+// of a lasso, or none. It leaves out a countdown that the loop starts again, which need not expire
+// without model.System.TimersLast either. The lasso can be nil.
 func OfLasso(sys global.System, lasso *property.Lasso) []string {
 	if !sys.Model.TimersLast || lasso == nil || lasso.From == nil {
 		return nil
@@ -23,22 +24,38 @@ func OfLasso(sys global.System, lasso *property.Lasso) []string {
 	for _, m := range path.Moves[from:] {
 		state = sys.After(state, m)
 		still := fairTimersHeldBack(sys, state)
-		starved = slices.DeleteFunc(starved, func(timer string) bool { return !slices.Contains(still, timer) })
+		starved = slices.DeleteFunc(starved, func(t timer) bool { return !slices.Contains(still, t) || t.isStartedBy(sys, m) })
 	}
 	if len(starved) == 0 {
 		return nil
 	}
+	var names []string
+	for _, t := range starved {
+		names = append(names, actionName(sys, t.agent, t.action))
+	}
 	return []string{fmt.Sprintf("the fair timer %s never expires in this loop, because timers wait for the messages, which never pause; "+
-		"on real nodes it does expire, unless these messages keep resetting it (see Action.Awaits): "+
-		"let that traffic end, or check this property without %s", printable.Enumerate(starved, "or"), knob.TimersLast)}
+		"on real nodes it does not wait, unless these messages keep resetting it (see Action.Awaits): "+
+		"let that traffic end, or check this property without %s", printable.Enumerate(names, "or"), knob.TimersLast)}
 }
 
-func fairTimersHeldBack(sys global.System, state global.State) (names []string) {
+// timer is an action of the agent with an index.
+type timer struct {
+	agent  int
+	action string
+}
+
+// isStartedBy reports whether the timer is a countdown that a move starts.
+func (t timer) isStartedBy(sys global.System, m global.Move) bool {
+	i := slices.IndexFunc(model.Countdowns(sys.Model.Agents[t.agent]), func(a model.NodeAction) bool { return a.Name == t.action })
+	return i >= 0 && m.Agent == t.agent && m.Timing.Started>>i&1 != 0
+}
+
+func fairTimersHeldBack(sys global.System, state global.State) (timers []timer) {
 	for _, m := range global.EnvironmentOf(sys).TimersHeldBack(state) {
-		isFair := slices.ContainsFunc(sys.Model.Agents[m.Agent].Actions(), func(a model.NodeAction) bool { return a.Name == m.Action && a.Fair })
-		if name := moveName(sys, m); isFair && !slices.Contains(names, name) {
-			names = append(names, name)
+		t := timer{m.Agent, m.Action}
+		if actionOf(sys, m).Fair && !slices.Contains(timers, t) {
+			timers = append(timers, t)
 		}
 	}
-	return names
+	return timers
 }

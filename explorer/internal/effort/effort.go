@@ -206,7 +206,11 @@ func (e *Effort) End() (*Answer, error) {
 		e.learn(e.Slot(), s, BreadthFirst)
 	}
 	if x.hasDropped {
-		e.note("the memory limit has ended a search before the end of the effort, so another machine can get further")
+		cure := "another machine"
+		if x.isLimited {
+			cure = "a higher limit"
+		}
+		e.note("the memory limit has ended a search before the end of the effort, so " + cure + " can get further")
 	}
 	e.decide()
 	e.noteSweep()

@@ -22,6 +22,8 @@ type Remedy struct {
 	// Lowered is a setting in which that ends. If nothing grows, it is one that the smaller settings
 	// have had too little work for. It can be nil.
 	Lowered smaller.Setting
+
+	isOfObserver bool // Growing is in the observer's state
 }
 
 func (r Remedy) isEndless() bool { return r.Growing != "" || r.PilesUp }
@@ -49,7 +51,11 @@ func (e *Effort) findRemedy() *Remedy {
 	}
 	r := e.pump(nil)
 	if r.Growing != "" {
-		e.add(verdict.Findings{Obstacles: []verdict.Obstacle{{Kind: verdict.Unbounded, Text: keepsGrowing, IsOfSystem: true}}})
+		text := keepsGrowing
+		if r.isOfObserver {
+			text = "the observer keeps reaching new states, as it does if a counter has no limit"
+		}
+		e.add(verdict.Findings{Obstacles: []verdict.Obstacle{{Kind: verdict.Unbounded, Text: text, IsOfSystem: true}}})
 	}
 	if r.isEndless() {
 		return new(e.withLimits(r, space))
@@ -71,8 +77,9 @@ func (e *Effort) pump(setting smaller.Setting) Remedy {
 	}
 	var r Remedy
 	x := e.session
-	_, err = x.Alone("the next step").Search(Task{System: &sys, Work: max(1, x.Unit/64), Explore: func(s *search.Search) (err error) {
-		r.Growing, r.PilesUp, err = advice.Pump(s, x.Shift)
+	_, err = x.Alone("the next step").Search(Task{System: &sys, Work: max(1, x.Unit/64), Explore: func(s *search.Search) error {
+		found, err := advice.Pump(s, x.Shift)
+		r = Remedy{Growing: found.Value, PilesUp: found.PilesUp, isOfObserver: found.IsOfObserver}
 		return err
 	}})
 	if err != nil { // a larger effort will meet it, too

@@ -46,6 +46,7 @@ type Session struct {
 	searches   int
 	cut        string // the name of the cut by which the time limit or an interrupt has ended a search, or ""
 	hasDropped bool   // a search has ended for lack of memory
+	isLimited  bool   // the limit of memory that has ended it is the user's, and not the machine's
 	keepsOrder bool   // see shift.Folder
 
 	running []running
@@ -197,6 +198,7 @@ func (t *Turn) finish(s *search.Search, work search.Work) {
 	case s.Cut == nil:
 	case s.Cut.Name == search.OutOfMemory:
 		t.hasDropped = true
+		t.isLimited = s.MaxMemory > 0
 	case s.Cut.Name != search.OutOfWork && s.IsLate():
 		t.cut = cmp.Or(t.cut, s.Cut.Name)
 	}

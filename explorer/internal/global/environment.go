@@ -52,24 +52,33 @@ func (s Environment) LoseSevered(f *State) {
 	f.Net = f.Net.Without(func(m uint32) bool { return s.IsSevered(*f, m) })
 }
 
-// TimersHeldBack returns the expiries that would change something in a state if its timers did not have to wait, and that are not possible there.
+// TimersHeldBack returns the expiries that would change something in a state in which timers and the
+// clock wait for a message. A countdown is among them even if it is not due yet. In any other state,
+// it returns nil.
 func (s Environment) TimersHeldBack(f State) (held []Move) {
 	possible, err := s.MovesInto(nil, f)
-	if err != nil {
+	if err != nil || !s.timersWait(f, possible) {
 		return nil
 	}
 	for a, state := range f.Agents {
 		unmet := s.exhausted(f)
 		own, _ := s.OwnMoves(a, state, unmet) // a handler that fails has no expiry
 		for _, tr := range own {
-			isPossible := slices.ContainsFunc(possible, func(m Move) bool { return m.Agent == a && m.Kind == model.Act && m.Action == tr.Action })
 			isTimer := tr.Kind == model.Act && tr.Needs&s.Env.Timer != 0
-			if isTimer && tr.Needs&unmet == 0 && !tr.IsIdle(state) && !isPossible {
+			if isTimer && tr.Needs&unmet == 0 && !tr.IsIdle(state) {
 				held = append(held, Move{Agent: a, Message: -1, Transition: tr})
 			}
 		}
 	}
 	return held
+}
+
+// timersWait reports whether timers expire last, and one of the moves of a state is a delivery that
+// leads to another state.
+func (s Environment) timersWait(f State, moves []Move) bool {
+	return s.Model.TimersLast && slices.ContainsFunc(moves, func(m Move) bool {
+		return m.Arrives() && (m.Next != f.Agents[m.Agent] || !s.After(f, m).Equal(f))
+	})
 }
 
 // appendOwn completes the moves of a state, given those with a message.
@@ -78,9 +87,7 @@ func (s Environment) appendOwn(list []Move, f State) ([]Move, error) {
 	if err != nil {
 		return nil, err
 	}
-	busy := s.Model.TimersLast && slices.ContainsFunc(list, func(m Move) bool {
-		return m.Arrives() && (m.Next != f.Agents[m.Agent] || !s.After(f, m).Equal(f))
-	})
+	busy := s.timersWait(f, list)
 	for a, state := range f.Agents {
 		unmet := s.Env.Unmet(s.exhausted(f), s.slots(f), a, busy)
 		own, err := s.OwnMoves(a, state, unmet)

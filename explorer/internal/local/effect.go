@@ -18,6 +18,18 @@ func (t *Table) HasEffectiveDelivery() bool {
 	return t.Observer.NoticesDelivery() || t.anyReceived(t.HasEffect)
 }
 
+// HasHaltingDelivery reports whether a known delivery halts its receiver.
+func (t *Table) HasHaltingDelivery() (found bool) {
+	for a := range t.Agents {
+		states := t.Agents[a].States
+		halts := func(tr Transition) bool { return tr.Kind == model.Deliver && !tr.Fails && states[tr.Next].Halted }
+		for i := 0; i < len(states) && !found; i++ {
+			states[i].Received(func(_ uint32, moves []Transition) { found = found || slices.ContainsFunc(moves, halts) })
+		}
+	}
+	return found
+}
+
 func (t *Table) hasEffectiveAction() bool {
 	for a := range t.Agents {
 		for i := range t.Agents[a].States {

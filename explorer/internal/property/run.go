@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/fair"
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -24,6 +25,8 @@ type Lasso struct {
 	kind   model.PropertyKind
 	custom bool        // the system defines its own fairness
 	cuts   []model.Cut // in the last state
+
+	hasRefusal bool // the loop never delivers a message that its receiver does not always accept
 }
 
 // Reason describes the violation in a sentence.
@@ -41,6 +44,9 @@ func (l *Lasso) Reason() string {
 	why := "although no message is delayed for ever"
 	if len(l.cuts) > 0 {
 		why = "although the other links delay no message for ever"
+	}
+	if l.hasRefusal {
+		why = "while a message waits for ever, because its receiver does not always accept it"
 	}
 	if l.custom {
 		why = "which its fairness allows"
@@ -196,5 +202,31 @@ func lassoOf(sys global.System, p *Property, g Graph, found fair.Lasso) (*Lasso,
 func NewLasso(sys global.System, p *Property, path global.Path, from *int, due int) *Lasso {
 	l := &Lasso{Path: path, From: from, Due: due, kind: p.Kind, custom: len(sys.Model.Fairness) > 0}
 	l.cuts = global.EnvironmentOf(sys).ActiveCuts(sys.End(path)) // a loop has no partition, whose budget would not return, and so no healing
+	l.hasRefusal = from != nil && hasRefusal(sys, path, *from)
 	return l
+}
+
+// hasRefusal reports whether, in a state of the loop of a path, an agent that has not crashed cannot
+// receive a message that no move of the loop takes. It calls no handler.
+func hasRefusal(sys global.System, path global.Path, from int) bool {
+	at, loop := sys.End(global.Path{Start: path.Start, Moves: path.Moves[:from]}), path.Moves[from:]
+	isTaken := map[uint32]bool{}
+	for _, m := range loop {
+		if m.Message >= 0 {
+			isTaken[uint32(m.Message)] = true
+		}
+	}
+	for _, m := range loop {
+		for _, message := range sys.Deliverable(nil, at) {
+			receiver := sys.Receivers[message]
+			state := at.Agents[receiver]
+			moves, isKnown := sys.Known(state, message)
+			isRefused := isKnown && !slices.ContainsFunc(moves, func(tr local.Transition) bool { return tr.Arrives() })
+			if isRefused && !isTaken[message] && !sys.Agents[receiver].States[state].Crashed {
+				return true
+			}
+		}
+		at = sys.After(at, m)
+	}
+	return false
 }

@@ -55,10 +55,19 @@ func (found *comparison) compare(differences []string, p pair) error {
 	if differences != nil {
 		return nil
 	}
+	own, other := p.propertyIn(&p.broken), p.propertyIn(&p.fixed)
+	if own == nil || other == nil {
+		return nil
+	}
+	const cure = "give both twins the same ones, unless they must depend on the fix"
+	if own.Kind != other.Kind { // the path of one kind says nothing about another
+		found.add(verdict.OtherProperty, p.property, "the twins have different kinds of properties with the name %q: %s", p.property, cure)
+		return nil
+	}
 	isWeaker, err := p.hasOtherProperty()
 	if isWeaker {
-		found.add(verdict.OtherProperty, p.property, "with the property %q and the observer of the fixed twin, the path of the broken twin is no violation either: "+
-			"give both twins the same ones, unless they must depend on the fix", p.property)
+		found.add(verdict.OtherProperty, p.property, "with the property %q and the observer of the fixed twin, the path of the broken twin is no violation either: %s",
+			p.property, cure)
 	}
 	return err
 }
@@ -104,13 +113,6 @@ func (p pair) lendAssumptions(sys *model.System) {
 
 // hasOtherProperty reports whether the property of the fixed twin, with its observer, would not have found the violation.
 func (p pair) hasOtherProperty() (bool, error) {
-	own, other := p.propertyIn(&p.broken), p.propertyIn(&p.fixed)
-	switch {
-	case own == nil || other == nil:
-		return false, nil
-	case own.Kind != other.Kind: // the path of one kind says nothing about another
-		return true, nil
-	}
 	return p.passesWith(func(sys *model.System) {
 		sys.Properties, sys.Observer = p.fixed.Properties, p.fixed.Observer
 		sys.Assumptions, sys.Fairness, sys.Boundary = p.fixed.Assumptions, p.fixed.Fairness, nil // they can read the observer

@@ -35,7 +35,7 @@ func (c *check) compareProof(t *effort.Turn, proved failure, whole *verdict.Find
 		}
 	}
 	if hasHalted {
-		found.addCause(verdict.Halt, "", "an agent of the fixed twin halts, and nothing was explored from there", verdict.HaltCure)
+		found.addCause(verdict.Halt, "", "an agent of the fixed twin halts, and nothing was explored from there", verdict.HaltCure(whole))
 	}
 	c.compareLoops(found, loops, evidence.Loops[c.property])
 	return c.compareActivities(t, proved, activities, found)
@@ -81,8 +81,13 @@ func (c *check) compareActivities(t *effort.Turn, proved failure, ofProof map[se
 			texts = append(texts, "a crash between two writes of "+broken.NameOf(id))
 		}
 	}
+	extent := ""
+	if len(lost.activities) > 0 && !lost.isCertain {
+		extent = ", as far as the searches went"
+	}
 	if len(texts) > 0 {
-		found.add(verdict.LostActivity, "", "%sonly the broken twin has %s: check that the fix still does its work", where, printable.Enumerate(texts, "and"))
+		found.add(verdict.LostActivity, "", "%sonly the broken twin has %s%s: check that the fix still does its work",
+			where, printable.Enumerate(texts, "and"), extent)
 	}
 	return nil
 }

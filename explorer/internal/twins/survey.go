@@ -23,6 +23,8 @@ type losses struct {
 	// what it did there, such as leading a term that has a leader. So these are lost only if no
 	// agent does the like.
 	ofPath map[search.Activity]bool
+
+	isCertain bool // a search or a proof has seen all activities of the fixed twin
 }
 
 func areAlike(a, b search.Activity) bool { return a.Action == b.Action && a.Kind == b.Kind }
@@ -84,6 +86,7 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 	}
 	after.searchBreadthFirst(c.fixed.Work / 3)
 	maps.Copy(lost.activities, lost.ofPath)
+	lost.isCertain = ofProof != nil || after.hasSeenAll
 	return lost, after.err
 }
 
@@ -95,8 +98,9 @@ type survey struct {
 	sometimes []model.Property
 	learn     func(*search.Search) (isEnough bool) // receives each search of the twin
 
-	isOver bool
-	err    error // errUnfinished, that of a hang, or nil
+	isOver     bool
+	hasSeenAll bool  // a search was complete
+	err        error // errUnfinished, that of a hang, or nil
 }
 
 func newSurvey(t *effort.Turn, sys *model.System, properties []model.Property, learn func(*search.Search) bool) *survey {
@@ -156,8 +160,8 @@ func (v *survey) take(s *search.Search, err error) {
 		return
 	}
 	hasLearnedAll := v.learn(s)
-	hasSeenAll := s.IsComplete() && s.Found != nil
-	v.isOver = hasLearnedAll || hasSeenAll
+	v.hasSeenAll = s.IsComplete() && s.Found != nil
+	v.isOver = hasLearnedAll || v.hasSeenAll
 
 	lacksMemory := s.Cut != nil && s.Cut.Name == search.OutOfMemory
 	if lacksMemory || s.IsLate() {

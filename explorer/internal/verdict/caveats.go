@@ -76,6 +76,14 @@ func (j *judge) add(kind Kind, property, format string, args ...any) string {
 	return c.Text
 }
 
+// extent returns the clause that must follow a claim about all runs if only some were searched, or "".
+func (j *judge) extent() string {
+	if j.found.IsComplete || j.IsByProof {
+		return ""
+	}
+	return ", as far as the search went"
+}
+
 func (j *judge) checkProperties() {
 	for i, r := range j.Properties {
 		if r.Tested == 0 && r.Kind != model.KindSometimes { // it is untested, which is more than a caveat
@@ -166,14 +174,14 @@ func (j *judge) checkGoal(p model.Property, verdict Verdict, looks property.Look
 		j.add(UnmetStop, p.Name, "%q says nothing about some states in which its goal is not met, because no fair run from there satisfies "+
 			"its assumption that %s: assume that fewer moves stop, such as only faults and inputs", p.Name, p.Stop.Name)
 	}
-	if text := triviality(p, verdict == Holds, looks); text != "" && looks.HasRead {
+	if text := j.triviality(p, verdict == Holds, looks); text != "" && looks.HasRead {
 		j.add(Trivial, p.Name, "%s", text)
 		j.Notes = append(j.Notes, text)
 	}
 }
 
 // triviality returns the text of a caveat of the kind Trivial, or "".
-func triviality(p model.Property, holds bool, looks property.Looks) string {
+func (j *judge) triviality(p model.Property, holds bool, looks property.Looks) string {
 	// With Stop and without a name, it is the fairness of a step of a specification, whose goal is that When becomes false.
 	needsGoal := p.Kind.Liveness() && p.Kind != model.KindLeadsTo && (p.Stop == nil || p.Stop.Name != "")
 	switch {
@@ -182,7 +190,8 @@ func triviality(p model.Property, holds bool, looks property.Looks) string {
 	case looks.HasLookedAhead:
 		return ""
 	case p.Kind == model.KindStep:
-		return fmt.Sprintf("%q never reads the state after a move: compare it with the state before, or use Always", p.Name)
+		return fmt.Sprintf("%q never reads the state after a move%s: compare it with the state before, or use Always; "+
+			"if it does compare them, but only under a condition, make that condition true", p.Name, j.extent())
 	case holds && p.Kind == model.KindEventually:
 		return fmt.Sprintf("%q is true at the start, so no run had to reach it: if it must become true again, use EventuallyAlways or LeadsTo", p.Name)
 	case holds && p.Kind == model.KindLeadsTo:
@@ -195,7 +204,9 @@ func triviality(p model.Property, holds bool, looks property.Looks) string {
 func (j *judge) checkSystem() {
 	sys, e := j.sys, j.Evidence
 	if len(e.Prevented()) > 0 && !e.PreventsAll() {
-		j.addUnexercised(PreventedFault, preventedText(e.Evidence), preventedCure(e.Prevented()))
+		clause := preventedText(e.Evidence)
+		text := clause + j.extent() + ": " + preventedCure(e.Prevented())
+		j.Caveats = append(j.Caveats, Caveat{Kind: PreventedFault, Text: text, Unexercised: clause})
 	}
 	j.checkRollout()
 	j.checkTimers()
@@ -205,7 +216,7 @@ func (j *judge) checkSystem() {
 		j.Notes = append(j.Notes, text)
 	}
 	if e.HasHalted {
-		j.add(Halt, "", "an agent halts, and nothing was explored from there: %s", HaltCure)
+		j.add(Halt, "", "an agent halts, and nothing was explored from there: %s", HaltCure(j.found))
 	}
 	if j.Verdict == Holds && !j.found.IsActive {
 		j.add(IdleMessages, "", "%s: %s", IdleText, idleCure)
@@ -231,7 +242,7 @@ func (j *judge) checkTimers() {
 		owners[timer.Action] = append(owners[timer.Action], j.sys.NameOf(timer.Agent))
 	}
 	for _, name := range names {
-		text := fmt.Sprintf("no run lets the timer %q of %s expire: %s", name, printable.Enumerate(owners[name], "or"), timerCure(j.sys))
+		text := fmt.Sprintf("no run lets the timer %q of %s expire%s: %s", name, printable.Enumerate(owners[name], "or"), j.extent(), j.timerCure())
 		j.Caveats = append(j.Caveats, Caveat{Kind: IdleTimer, Timer: name, Text: text})
 	}
 }
@@ -246,19 +257,25 @@ func (j *judge) checkActions() {
 	}
 }
 
-// HaltCure says what to do about an agent that halts.
-const HaltCure = "give it a rule for what it has received"
+// HaltCure says what to do about an agent that halts in a system with some findings.
+func HaltCure(f *Findings) string {
+	const cure = "give it a rule for what it has received"
+	if f.HasHaltedOnMessage {
+		return cure
+	}
+	return cure + ", unless it halts by itself"
+}
 
 const idleCure = "check that the receivers accept what is sent, unless they must ignore it"
 
-// timerCure names what can keep a timer from expiring in a system.
-func timerCure(sys *model.System) string {
+// timerCure names what can keep a timer from expiring in the system.
+func (j *judge) timerCure() string {
 	cures := []string{"correct its condition"}
-	if _, isLimited := sys.Budgets[model.Timeouts]; isLimited {
+	if _, isLimited := j.sys.Budgets[model.Timeouts]; isLimited {
 		cures = append(cures, "allow more timeouts")
 	}
-	if sys.TimersLast {
-		cures = append(cures, "do not let timers wait for messages that never pause")
+	if j.sys.TimersLast && j.found.HasDelivered {
+		cures = append(cures, "do not let timers wait for messages if these never pause")
 	}
 	return printable.Enumerate(append(cures, "allow the fault that it is for"), "or")
 }

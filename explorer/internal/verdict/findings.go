@@ -46,6 +46,8 @@ type Direct struct {
 	IsActive     bool // something has happened that could violate a property; see search.Search.IsIdle
 	HasCrossed   bool // a state is beyond the boundary
 
+	HasHaltedOnMessage bool // a delivery has halted its receiver
+
 	Activities map[search.Activity]bool // nil unless somebody has asked for them
 	Unused     search.Unused            // by a complete search without a violation
 }
@@ -192,6 +194,7 @@ func (d Direct) with(other Direct) Direct {
 		d.HasMoved = d.HasMoved || other.HasMoved
 		d.HasCrossed = d.HasCrossed || other.HasCrossed
 		d.HasDelivered = d.HasDelivered || other.HasDelivered
+		d.HasHaltedOnMessage = d.HasHaltedOnMessage || other.HasHaltedOnMessage
 		d.IsActive = d.IsActive || other.IsActive
 	}
 	d.Depth = depth

@@ -20,6 +20,7 @@ func SoFar(s *search.Search) Findings {
 		HasMoved: s.Transitions > 0, HasCrossed: s.Beyond > 0, HasDelivered: s.Sys.HasEffectiveDelivery(),
 	}
 	f.IsActive = f.Evidence.HasEffect
+	f.HasHaltedOnMessage = f.Evidence.HasHalted && s.Sys.HasHaltingDelivery()
 	if s.Found != nil {
 		f.Depth = max(0, s.Deepest-1)
 	}

@@ -50,10 +50,23 @@ func Others(r *explorer.Report, remarks []string) []string {
 // Assuming returns the clause with the assumptions of a report, or "".
 func Assuming(r *explorer.Report) string { return printable.Assuming(Others(r, r.Assumptions)) }
 
+// Unexercised returns the clauses of Report.Unexercised that no caveat repeats. If a limit has ended
+// the search, each says that it is true only of what was searched.
+func Unexercised(r *explorer.Report) []string {
+	clauses := Others(r, r.Unexercised)
+	if r.Complete || r.EndedBy().Name == "" {
+		return clauses
+	}
+	for i := range clauses {
+		clauses[i] += ", as far as the search went"
+	}
+	return clauses
+}
+
 // Untested is Report.WhyUntested, without what is only a caveat.
 func Untested(r *explorer.Report) string {
 	rest := *r
-	rest.Unexercised = Others(r, r.Unexercised)
+	rest.Unexercised = Unexercised(r)
 	rest.Properties = slices.Clone(r.Properties)
 	for i, p := range rest.Properties {
 		if p.Tested > 0 {

@@ -29,7 +29,7 @@ func remedy(r *explorer.Report, reader Reader) string {
 	case found.PilesUp:
 		return growth + "; for a proof, limit how often they are sent"
 	case isEndless:
-		return growth + "; for a proof, stop it at a limit in the agent or, if it makes new names, reuse the names that are free"
+		return growth + "; for a proof, stop it at a limit or, if it makes new names, reuse the names that are free"
 	case found.Lowered != nil:
 		return "to extend the proof to a larger setting, " + proveLowered(r, reader)
 	}

@@ -130,6 +130,8 @@ func nextStep(r *explorer.Report, reader Reader) string {
 		return "allow the faults or the inputs that lead there, or correct the property"
 	case slices.ContainsFunc(r.Properties, func(p explorer.PropertyReport) bool { return p.Verdict == explorer.Untested }):
 		return "correct the condition or the type in that property, or allow what it waits for"
+	case r.Verdict == explorer.Untested && len(r.Properties) > 0 && len(r.Unexercised) > 0: // a bug that needs no fault still fails it
+		return "correct the test, because it does not check its setting"
 	case r.Verdict == explorer.Untested:
 		return "correct the test, because it cannot fail as it is"
 	case r.Verdict == explorer.Holds && r.Caveats == nil && !hasFaults(r.Setting): // a caveat has its own cure
