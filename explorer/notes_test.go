@@ -274,3 +274,21 @@ func TestALostActivityIsCertainOnlyAfterACompleteSearch(t *testing.T) {
 	r = exploreTwinsWith(t, guarded(1, 0), guarded(2, 1), 8*littleWork)
 	checkText(t, "it is too large for a complete search", caveatText(t, r.Fixed, explorer.CaveatLostActivity), qualifier, true)
 }
+
+// The answer always comes before a timer that expires last, whatever the limit is.
+func TestTheLimitOfTimeoutsIsNotBlamedForATimerThatWaits(t *testing.T) {
+	retry := func(isAnswered bool) (bool, []model.Message[ticket], bool) {
+		return false, send(1, ticket{}), !isAnswered
+	}
+	sys := systemOf(model.Of(scripted[bool, ticket]{
+		fresh:   func(model.ID, int) (bool, []model.Message[ticket]) { return false, send(1, ticket{}) },
+		receive: func(bool, model.Message[ticket]) (bool, []model.Message[ticket]) { return true, nil },
+		actions: []model.Action[bool, ticket]{{Name: "retry", Kind: model.Timer, Do: retry}},
+	}))
+	sys.Properties, sys.Budgets = []model.Property{neverFails()}, map[model.Budget]int{model.Timeouts: 0}
+	for name, waits := range map[string]bool{"timers expire last": true, "timers expire at any time": false} {
+		sys.TimersLast = waits
+		premises := wording.Of(explore(t, sys, explorer.Options{}), wording.Reader{}).Premises
+		checkText(t, name, strings.Join(premises, "\n"), "which has kept a timer", !waits)
+	}
+}

@@ -77,7 +77,7 @@ type Report struct {
 	// TimeoutLimit is the system's budget of timeouts if the verdict rests on it, and otherwise nil. Either
 	// a complete search found no Violation, but the budget disabled a timer; or the Violation is an end or
 	// an infinite run, in which a timer would have to expire but for the budget. After a proof with
-	// Effort.IsBySweep, the budget only may have disabled a timer.
+	// Effort.IsBySweep, and if timers expire last, the budget only may have disabled a timer.
 	TimeoutLimit *int `json:"timeout_limit,omitempty"`
 
 	States       int64 `json:"states"`      // number of system states

@@ -72,7 +72,8 @@ func assumptions(r *explorer.Report) (clauses []string) {
 	}
 	if r.TimeoutLimit != nil {
 		verb := "has kept"
-		if provesSome && r.Effort.IsBySweep {
+		isBySweep := provesSome && r.Effort.IsBySweep
+		if isBySweep || r.TimersLast { // the timer may have had to wait for messages anyway
 			verb = "may have kept"
 		}
 		clauses = append(clauses, fmt.Sprintf("the limit of %s, which %s a timer from expiring", plural(*r.TimeoutLimit, "timeout"), verb))
