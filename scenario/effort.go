@@ -98,7 +98,7 @@ func unchecked(r *explorer.Report, proved []explorer.PropertyReport, properties 
 	}
 	for _, p := range r.Properties {
 		if p.Verdict == explorer.Untested {
-			return fmt.Sprintf("The property %q was never tested, because %s.", p.Name, p.WhyUntested)
+			return fmt.Sprintf("The property %q was never tested, because %s.", p.Name, cmp.Or(p.WhyUntested, "it applied to no state or move"))
 		}
 		isLiveness := slices.ContainsFunc(properties, func(q model.Property) bool { return q.Name == p.Name && q.Kind.Liveness() })
 		if p.Kind == model.KindSometimes.String() || holdsSomewhere(r, proved, p.Name) {

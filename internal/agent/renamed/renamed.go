@@ -39,6 +39,14 @@ func WasLabel(sys *model.System, today, former string) bool {
 	return slices.ContainsFunc(labelRules(sys), func(r rule) bool { return r.gives(today, former) })
 }
 
+// WasReason reports whether a violation that has a reason today formerly had the other. Up to v0.1.7,
+// the reason for a loop did not admit that a message can wait for ever.
+func WasReason(today, former string) bool {
+	start, hasWaitingMessage := strings.CutSuffix(today, "while a message waits for ever, because its receiver does not always accept it")
+	endings := []string{"although no message is delayed for ever", "although the other links delay no message for ever"}
+	return hasWaitingMessage && slices.ContainsFunc(endings, func(ending string) bool { return former == start+ending })
+}
+
 func labelRules(sys *model.System) []rule {
 	family, _, _ := strings.Cut(sys.Name, "-")
 	return labels()[family]
