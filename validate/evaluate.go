@@ -19,8 +19,17 @@ const notJudged = "not judged"
 type transition struct {
 	*record
 	before, after views
-	isChange      bool   // it changes a state or the observer
-	undone        string // see endSilence
+	isChange      bool     // it changes a state or the observer
+	ended         *silence // the silence that it ends, as a restart or a wipe; nil if there is none
+	isUndone      bool     // the expiries of that silence have made writes, which the step disproves
+}
+
+// restart returns the step as the restarted world has it, if it is earlier there; otherwise nil.
+func (t transition) restart() *earlyRestart {
+	if t.ended == nil {
+		return nil
+	}
+	return t.ended.restart
 }
 
 // answer is the result of one evaluation.
@@ -28,6 +37,7 @@ type answer struct {
 	applies      bool
 	failure, err error
 	unknown      string // why it is not judged; empty if it is
+	weakness            // of what it has read
 }
 
 // decides reports whether the answer makes its property violated, or reached.
@@ -63,67 +73,117 @@ func (c *propertyChecker) evaluate(t transition) {
 		}
 		isIdle := p.Kind == model.KindStep && !t.isChange
 		if c.result.NotJudged == "" && !isIdle {
-			c.accept(q, t.record, sometimes, c.judge(p, t))
+			c.accept(q, t.record, sometimes, c.judge(p, q, t))
 		}
 	}
 }
 
-// judge evaluates a property in the worlds that the traces leave possible: see silence.go.
-func (c *propertyChecker) judge(p model.Property, t transition) answer {
-	if t.after.timed == nil {
-		return c.answer(p, t.before.traced, t.after.traced)
-	}
-	timed := c.answer(p, t.before.timed, t.after.timed)
-	if c.hasReadGuess && !timed.decides(p) {
-		timed.unknown = cmp.Or(timed.unknown, c.whyWorldsDiffer())
-	}
-	if timed.unknown != "" || !timed.decides(p) {
-		return timed
-	}
-	if c.hasReadMemory && c.memoryDoubt != "" { // the memory can keep this failure for ever
-		c.unknownMemory = c.memoryDoubt
-		return answer{unknown: c.memoryDoubt}
-	}
+// judge evaluates a property by the rule in silence.go. q is its result so far.
+func (c *propertyChecker) judge(p model.Property, q *Property, t transition) answer {
 	traced := c.answer(p, t.before.traced, t.after.traced)
+	if t.after.alive == nil || traced.unknown != "" {
+		return traced
+	}
+	if !traced.decides(p) {
+		if q.NotJudged == "" { // a reading of many delayed messages is slow
+			traced.unknown = c.whyAliveDiffers(p, t)
+		}
+		return traced
+	}
+	isConfirmed, reason := c.confirm(p, t)
 	switch {
-	case p.Kind == model.KindStep && t.undone != "":
-		traced.unknown = t.undone
-	case !traced.decides(p):
-		traced.unknown = cmp.Or(traced.unknown, c.whyWorldsDiffer())
+	case !isConfirmed:
+		c.excused[p.Name] = true
+		c.hasExcused = true
+		return answer{applies: traced.applies && p.Kind != model.KindSometimes, unknown: reason}
+	case t.after.crashed != nil && !c.answer(p, t.before.crashed, t.after.crashed).decides(p):
+		id, _ := c.firstMaybeAlive()
+		traced.unknown = whenDead(id)
 	}
 	return traced
 }
 
-// judgeExpiry follows an expiry that only the timed world has. Whatever it decides is in doubt.
+// confirm reports whether an explanation also decides a property that the traced world decides. If
+// none does, reason says why the property is not judged, and is empty if both show that it holds.
+func (c *propertyChecker) confirm(p model.Property, t transition) (isConfirmed bool, reason string) {
+	isOfRestart := p.Kind == model.KindStep && t.ended != nil
+	// Unless a lease that has ended has already made the property fail, the restart is the cause.
+	isCausedByRestart := isOfRestart && !c.excused[p.Name]
+
+	before, after := t.before.restarted, t.after.restarted
+	if isOfRestart && t.restart() != nil {
+		before, after = t.restart().before, t.restart().after
+	}
+	answers := []answer{c.answer(p, before, after)}
+	switch isModelStep := !isOfRestart || !t.isUndone; {
+	case isModelStep:
+		answers = append(answers, c.answer(p, t.before.alive, t.after.alive))
+	case isCausedByRestart:
+		// The failure can need what others have done during the silence, which the early restart lacks.
+		answers = append(answers, c.answer(p, t.before.alive, t.after.alive))
+		reason = whenDead(t.Agent)
+	}
+	for _, a := range answers {
+		isTrusted := a.doubt == "" || isCausedByRestart
+		switch {
+		case a.unknown != "" || !a.decides(p):
+			reason = cmp.Or(reason, a.unknown, a.guess)
+		case isTrusted:
+			return true, ""
+		default:
+			reason = cmp.Or(reason, a.doubt)
+		}
+	}
+	return false, reason
+}
+
+// whyAliveDiffers returns why a property that the traced world does not decide is not judged: a node
+// whose trace just ends may have gone on, and decided it. The result is empty if there is no reason.
+func (c *propertyChecker) whyAliveDiffers(p model.Property, t transition) string {
+	id, ok := c.firstMaybeAlive()
+	isOfUndoneWrites := p.Kind == model.KindStep && t.isUndone
+	if !ok || isOfUndoneWrites {
+		return ""
+	}
+	return c.answer(p, t.before.alive, t.after.alive).whyOpen(p, id)
+}
+
+// whyOpen returns why an answer of the alive world leaves a property undecided, or "".
+func (a answer) whyOpen(p model.Property, silent model.ID) string {
+	if a.decides(p) {
+		return cmp.Or(a.unknown, a.guess, whenDead(silent))
+	}
+	return cmp.Or(a.unknown, a.guess)
+}
+
+// firstMaybeAlive returns the first silent node whose trace just ends.
+func (c *propertyChecker) firstMaybeAlive() (id model.ID, ok bool) {
+	for _, id := range slices.Sorted(maps.Keys(c.silent)) {
+		if c.silent[id].mayBeAlive() {
+			return id, true
+		}
+	}
+	return 0, false
+}
+
+// judgeExpiry follows an expiry of a node that may be alive. Whatever it decides is not judged.
 func (c *propertyChecker) judgeExpiry(id model.ID, before, after model.View) {
 	if c.result.Violation != nil {
 		return
 	}
 	for i, p := range c.Sys.Properties {
-		q := &c.result.Properties[i]
-		if isOfWholeRuns(p) || q.NotJudged != "" {
-			continue
-		}
-		a := c.answer(p, before, after)
-		if a.unknown != "" || a.decides(p) || c.hasReadGuess {
-			q.NotJudged = cmp.Or(a.unknown, whenDead(id))
+		if q := &c.result.Properties[i]; !isOfWholeRuns(p) && q.NotJudged == "" {
+			q.NotJudged = c.answer(p, before, after).whyOpen(p, id)
 		}
 	}
-}
-
-func (c *propertyChecker) whyWorldsDiffer() string {
-	if len(c.silent) == 0 {
-		return "it depends on when a node has ended, which no trace shows"
-	}
-	return whenDead(slices.Sorted(maps.Keys(c.silent))[0])
 }
 
 func (c *propertyChecker) answer(p model.Property, before, after model.View) (a answer) {
-	c.unknown, c.hasReadMemory, c.hasReadGuess = "", false, false
+	c.unknown, c.weakness = "", weakness{}
 	a.applies, a.failure, a.err = c.prober.Evaluate(p.Name, before, after, func(before, after model.View) (bool, error, error) {
 		return stepper.Evaluate(p, before, after, machine.Limit)
 	})
-	a.unknown = c.unknown
+	a.unknown, a.weakness = c.unknown, c.weakness
 	return a
 }
 

@@ -123,13 +123,28 @@ func TestALeaseCountsUntilItIsDue(t *testing.T) {
 			r.act(0, 1, "wait")
 			r.act(9, 2, "take")
 			r.reincarnate(1, tracelog.Restart)
-		}, "valid holds not judged"},
-		"a real overlap after a step that is not judged": {func(r *run) {
+		}, "valid holds holds"},
+		"a real overlap after a restart": {func(r *run) {
 			r.act(0, 1, "wait")
 			r.act(1.5, 2, "take")
 			r.reincarnate(1, tracelog.Restart)
 			r.act(2, 1, "take")
-		}, "violated violated not judged"},
+		}, "violated violated holds"},
+		"a holder that has stopped, after its lease": {func(r *run) {
+			r.act(0, 1, "take")
+			r.stop(1)
+			r.act(2.1, 2, "take")
+		}, "valid holds holds"},
+		"a holder that has stopped, during its lease": {func(r *run) {
+			r.act(0, 1, "take")
+			r.stop(1)
+			r.act(1.9, 2, "take")
+		}, "violated violated holds"},
+		"a node that has stopped does not take the lease": {func(r *run) {
+			r.act(0, 1, "wait")
+			r.stop(1)
+			r.act(1.5, 2, "take")
+		}, "valid holds holds"},
 		"a message shows that a clock is behind": {func(r *run) {
 			r.act(5, 1, "take")
 			r.act(5.1, 1, "call 2")

@@ -24,9 +24,13 @@ type propertyChecker struct {
 	result  *Report // receives the results
 	misuse  error   // of package model by a property; then there is no verdict
 
-	traced world                 // after the steps in the traces
-	timed  *world                // the same with the expiries of silent nodes; nil until there is one
-	silent map[model.ID]*silence // the agents for which these differ
+	traced           *world
+	alive, restarted *world // nil until a node has been silent: see silence.go
+	silent           map[model.ID]*silence
+
+	// A failure is excused if only the traced world has it.
+	excused    map[string]bool // by property; only those since the last time without a silent node
+	hasExcused bool            // at any time, also a failure of the observer
 
 	bytes  [][]byte // the traced states, encoded
 	labels string   // of the agents, in the current state
@@ -36,11 +40,9 @@ type propertyChecker struct {
 	steps  []trace.Step // the moves since all agents began
 	noPath string       // why they are not a path of the model; empty if they are
 
-	hasReadMemory bool   // the present evaluation has read the observer
-	hasReadGuess  bool   // it has read what depends on the choice of an expiry: see silence.go
-	unknown       string // why the traces do not show what the present evaluation has read; empty if they do
-	unknownMemory string // why they do not show the observer's memory; empty if they do
-	memoryDoubt   string // why the timed world's memory can record a false failure; empty if it cannot
+	weakness      weakness // of what the present evaluation has read
+	unknown       string   // why the traces do not show what it has read; empty if they do
+	unknownMemory string   // why they do not show the observer's memory; empty if they do
 }
 
 func newPropertyChecker(m *machine.Machine, n *network, r *Report) *propertyChecker {
@@ -51,7 +53,8 @@ func newPropertyChecker(m *machine.Machine, n *network, r *Report) *propertyChec
 	agents := len(m.Sys.Agents)
 	return &propertyChecker{
 		Machine: m, prober: m.Prober(), network: n, result: r,
-		traced: world{states: make([]any, agents)}, silent: map[model.ID]*silence{}, bytes: make([][]byte, agents),
+		traced: &world{states: make([]any, agents), weaknesses: make([]weakness, agents)},
+		silent: map[model.ID]*silence{}, excused: map[string]bool{}, bytes: make([][]byte, agents),
 	}
 }
 
@@ -77,15 +80,18 @@ func (c *propertyChecker) step(r *record, after []byte, choice string) {
 	}
 	t := transition{record: r, isChange: !bytes.Equal(c.bytes[r.Agent-1], after) || c.isObserved(r.Agent)}
 	t.before = c.views(c.network.clock - 1)
-	t.undone = c.endSilence(r.Agent)
+	t.ended = c.endSilence(r.Agent)
+	t.isUndone = t.ended != nil && t.ended.isWrite(t.ended.state)
 	old, move := c.traced.states[r.Agent-1], c.move(r, choice)
 	c.setState(r.Agent, after)
 	c.record(r, move)
-	c.applyStep(r, model.Event{Move: move, Agent: r.Agent, Before: old, After: c.traced.states[r.Agent-1]})
+	c.applyStep(t, model.Event{Move: move, Agent: r.Agent, Before: old, After: c.traced.states[r.Agent-1]})
 	if c.result.NotJudged == "" && c.result.Violation == nil {
 		t.after = c.views(c.network.clock)
 		c.evaluate(t)
-		c.reviewDoubt()
+	}
+	if len(c.silent) == 0 {
+		clear(c.excused)
 	}
 }
 
@@ -118,7 +124,7 @@ func (c *propertyChecker) begin() {
 		}
 	}
 	if o := c.Sys.Observer; o != nil {
-		c.checkObserver(last, c.setMemory(&c.traced, o.Start()))
+		c.checkObserver(last, c.setMemory(c.traced, o.Start()))
 		for _, id := range c.Sys.Population() {
 			var sent []tracelog.Sent
 			for _, r := range c.begins {
@@ -127,7 +133,8 @@ func (c *propertyChecker) begin() {
 				}
 			}
 			e := model.Event{Move: model.Move{Kind: model.Beginning, From: id, To: id}, Agent: id, After: c.traced.states[id-1]}
-			c.checkObserver(last, c.apply(&c.traced, e, sent))
+			c.observe(c.traced, e, sent)
+			c.checkObserver(last, c.traced.failure)
 		}
 	}
 	c.setLabels(last)

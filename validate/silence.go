@@ -3,10 +3,8 @@ package validate
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
 	"math"
-	"reflect"
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
@@ -14,157 +12,191 @@ import (
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
-// A kill looks like a truncated trace. So when a countdown of a silent node is due, the node has
-// either made the expiry, or was dead. The checker follows both cases:
+// A node is silent from the time at which a countdown is due after the last durable step of an
+// incarnation. The model has no such state, and the node's last state can show a lease that has
+// ended. So the checker follows three worlds:
 //
-//   - In the timed world, the node makes each expiry, and its messages are delayed. The model has
-//     that run, so a proved property holds there. A property that holds there also holds in reality,
-//     where the node has done the same, or holds nothing because it is dead.
-//   - In the traced world, the node makes no further step. It counts as crashed when the countdowns
-//     of its last step are all due.
+//   - The traced world has only the steps in the traces.
+//   - In the alive world, a silent node makes each expiry. Its messages are delayed, and after a
+//     clean stop there are none.
+//   - In the restarted world, it restarts in place of its first expiry: see restart.go.
 //
-// A property is violated if it fails in both. If it fails only in the timed world, it is not
-// judged. The same goes for a Sometimes that is reached.
+// The last two are the ways in which the model explains a silence. The rule is that a property is
+// violated if it fails in the traced world, and in at least one explanation. Likewise, a Sometimes
+// is reached.
 //
-// If an expiry chooses, the timed world takes the first alternative. That is one run of the model, so
-// it can confirm a violation, but cannot show that a property holds.
+// An invented step cannot cause a violation, because the traced world has none. A lease that has
+// ended cannot cause one, because a proved property holds in both explanations. And an expiry cannot
+// hide one, unless a restart would remove it too: the restarted world has no expiry, and its node
+// starts from the disk that the traces show.
+//
+// If a trace just ends, its file may be truncated and the node alive. A property that fails only in
+// the alive world is then not judged. After a clean stop, or before a traced restart, the node was
+// down, so such a failure means nothing.
 
-// silence is what a node may have done since its last durable step.
+// silence is the time in which a node has countdowns that are due, and makes no step.
 type silence struct {
-	last           *record // that step
+	outage
+	last           *record // its last durable step
 	durable, state []byte  // before and after the expiries, in the types of its own machine
 	expiries       int
-	messages       int  // that they have sent
-	hasSentTooMuch bool // see mostDelayed
-	hasChosen      bool
-	unknownState   string // why an expiry could not be made; empty if all could
+	messages       int // that were invented for it
 
-	end    int64 // when the last countdown is due that ran after that step
+	restart     *earlyRestart // nil if it cannot restart
+	isRestarted bool          // the restarted world has made that step; otherwise it makes the expiries
+
+	end    int64 // when the last countdown is due that ran after the last step
 	isOver bool  // that time has passed, so no lease of the traces counts any more
 }
 
-// mostExpiries limits the expiries of one silent node, whose countdown can start itself again.
-const mostExpiries = 100_000
+// mayBeAlive reports whether the node can have made steps that its trace lacks.
+func (s *silence) mayBeAlive() bool { return !s.isStopped && s.next == nil }
+
+// After so many expiries of a silent node, its countdowns are not started again. The second limit is
+// for traces without the length of a tick, in which all expiries are due at once.
+const (
+	mostExpiries       = 100_000
+	mostExpiriesAtOnce = 100
+)
 
 // silenceOf returns the silence of an agent, which it begins if necessary.
-func (c *propertyChecker) silenceOf(t *timeline) *silence {
-	if c.timed == nil {
-		c.timed = &world{states: slices.Clone(c.traced.states), memory: c.traced.memory}
+func (c *propertyChecker) silenceOf(cur *cursor) *silence {
+	if c.alive == nil {
+		c.alive, c.restarted = c.traced.clone(), c.traced.clone()
 	}
-	id := t.last.Agent
+	id := cur.last.Agent
 	if c.silent[id] == nil {
-		c.silent[id] = &silence{last: t.last, durable: t.after, state: t.after, end: slices.MaxFunc(t.countdowns, byDue).due}
+		s := &silence{outage: cur.outage(), last: cur.last, durable: cur.after, state: cur.after}
+		s.end = slices.MaxFunc(cur.countdowns, byDue).due
+		c.silent[id] = s
+		c.restartEarly(s, cur.countdowns)
 	}
 	return c.silent[id]
 }
 
-// expire makes an expiry in the timed world. ok is false if its result is not known.
-func (c *propertyChecker) expire(s *silence, action string) (_ model.Timing, ok bool) {
+// expire invents an expiry, and returns what it does to the countdowns of its node.
+func (c *propertyChecker) expire(s *silence, action string) model.Timing {
 	id := s.last.Agent
-	o, after, err := c.repeat(s, action)
+	step, err := c.invent(s.last.machine, s.expiry(action), s.state)
 	if err != nil {
-		s.unknownState = fmt.Sprintf("%s, and %v", whenDead(id), err)
-		c.forgetMemory(id, s.unknownState)
-		return o.Timing, false
+		reason := fmt.Sprintf("%s, and its expiry %q cannot be repeated: %s", whenDead(id), action, firstLine(err))
+		for _, w := range c.worldsOfExpiries(s) {
+			c.weaken(w, id, weakness{guess: reason, doubt: reason})
+		}
+		return model.Timing{Stopped: math.MaxUint16}
 	}
-	before := c.view(*c.timed, c.network.clock-1, nil)
-	s.state = o.After
-	c.delay(s, o.Sent)
-	move := model.Move{Kind: model.Act, From: id, To: id, Action: action}
-	err = c.apply(c.timed, model.Event{Move: move, Agent: id, Before: c.timed.states[id-1], After: after}, o.Sent)
-	if err != nil {
-		c.forgetMemory(id, whenDead(id))
+	s.state = step.After
+	s.expiries++
+	limit := mostExpiries
+	if s.last.tick == 0 {
+		limit = mostExpiriesAtOnce
+		step.guess = whenDead(id) + ", and its trace does not say how long a tick lasts"
 	}
-	c.judgeExpiry(id, before, c.view(*c.timed, c.network.clock-1, nil))
-	return o.Timing, true
+	if s.expiries > limit {
+		step.Timing = model.Timing{Stopped: step.Timing.Stopped | step.Timing.Started}
+		step.guess = cmp.Or(step.guess, fmt.Sprintf("%s, and it is silent for more than %d expiries", whenDead(id), limit))
+	}
+	if s.isStopped {
+		step.Sent = nil
+	}
+	before := c.view(c.alive, c.network.clock-1, nil)
+	for _, w := range c.worldsOfExpiries(s) {
+		c.applyInvented(w, s, step)
+	}
+	if s.mayBeAlive() {
+		c.judgeExpiry(id, before, c.view(c.alive, c.network.clock-1, nil))
+	}
+	return step.Timing
 }
 
-// mostDelayed limits the messages of expiries, because each reading of the network decodes them all.
+func (s *silence) expiry(action string) tracelog.Step {
+	return tracelog.Step{Point: s.last.Point, Move: tracelog.Act, Action: action}
+}
+
+func (c *propertyChecker) worldsOfExpiries(s *silence) []*world {
+	if s.isRestarted {
+		return []*world{c.alive}
+	}
+	return []*world{c.alive, c.restarted}
+}
+
+// invention is a step that the traces do not have, or not at this time.
+type invention struct {
+	machine.Outcome
+	weakness
+	move  model.Move
+	state any // after it, as properties read it
+}
+
+// invent calls the handler of a step. If that makes choices which the step lacks, it takes the first
+// alternatives.
+func (c *propertyChecker) invent(m *machine.Machine, step tracelog.Step, before []byte) (invention, error) {
+	var made invention
+	id := step.Agent
+	o, err := m.Execute(&step, before)
+	if len(o.Chosen.Indexes) > len(step.Choices) {
+		step.Choices, made.guess = o.Chosen.Indexes, whenDead(id)
+		o, err = m.Execute(&step, before)
+	}
+	if err != nil {
+		return made, err
+	}
+	state, err := c.Adopt(id, o.After, m)
+	if err != nil {
+		return made, err
+	}
+	made.Outcome, made.move = o, c.move(&record{Step: step}, o.Chosen.Text)
+	made.state = c.States[id-1].MustDecode(string(state))
+	return made, nil
+}
+
+// mostDelayed limits the invented messages, because each reading of the network decodes them all.
 const mostDelayed = 1000
 
-// delay adds the messages of an expiry to the network of the timed world.
-func (c *propertyChecker) delay(s *silence, sent []tracelog.Sent) {
-	for _, m := range sent {
+// applyInvented makes a step of a silent node in an explanation. Its messages stay in flight.
+func (c *propertyChecker) applyInvented(w *world, s *silence, step invention) {
+	id := s.last.Agent
+	for _, m := range step.Sent {
 		switch {
 		case m.To < 1 || int(m.To) > len(c.Sys.Agents): // it is for a client
-		case len(c.timed.delayed) == mostDelayed:
-			s.hasSentTooMuch = true
+		case len(w.delayed) == mostDelayed:
+			w.networkGuess = whenDead(id)
 		default:
 			ref := tracelog.Ref{Point: s.last.Point, Index: s.messages}
-			c.timed.delayed = append(c.timed.delayed, &message{ref: ref, to: m.To, body: m.Body, sentAt: math.MaxInt})
+			w.delayed = append(w.delayed, &message{ref: ref, to: m.To, body: m.Body, sentAt: math.MaxInt})
 			s.messages++
 		}
 	}
+	c.weaken(w, id, step.weakness)
+	c.apply(w, model.Event{Move: step.move, Agent: id, After: step.state}, step.Sent)
 }
 
-// repeat calls the handler of an expiry. It also returns the next state as properties read it.
-func (c *propertyChecker) repeat(s *silence, action string) (o machine.Outcome, after any, err error) {
-	s.expiries++
-	switch {
-	case s.last.tick == 0:
-		return o, nil, errors.New("its trace does not say how long a tick lasts")
-	case s.expiries > mostExpiries:
-		return o, nil, fmt.Errorf("it is silent for more than %d expiries", mostExpiries)
-	}
-	step := &tracelog.Step{Point: s.last.Point, Move: tracelog.Act, Action: action}
-	o, err = s.last.machine.Execute(step, s.state)
-	if len(o.Chosen.Indexes) > 0 { // Execute has taken the first alternatives, and missed them in the step
-		s.hasChosen, step.Choices = true, o.Chosen.Indexes
-		c.forgetMemory(s.last.Agent, whenDead(s.last.Agent))
-		o, err = s.last.machine.Execute(step, s.state)
-	}
-	if err != nil {
-		return o, nil, fmt.Errorf("its expiry %q cannot be repeated: %s", action, firstLine(err))
-	}
-	state, err := c.Adopt(s.last.Agent, o.After, s.last.machine)
-	if err != nil {
-		return o, nil, err
-	}
-	return o, c.States[s.last.Agent-1].MustDecode(string(state)), nil
-}
-
-// forgetMemory gives up the observer, if it sees an agent.
-func (c *propertyChecker) forgetMemory(id model.ID, reason string) {
-	if c.isObserved(id) {
-		c.unknownMemory = cmp.Or(c.unknownMemory, reason)
-	}
-}
-
-// endSilence precedes a step of an agent. If the step shows that the expiries have not happened,
-// and the timed world thus leaves the model, endSilence returns the reason for not judging it.
-func (c *propertyChecker) endSilence(id model.ID) (undone string) {
+// endSilence precedes a step of an agent, and returns the silence that the step ends, or nil.
+func (c *propertyChecker) endSilence(id model.ID) *silence {
 	s := c.silent[id]
-	delete(c.silent, id)
 	if s == nil {
-		return ""
+		return nil
 	}
+	delete(c.silent, id)
 	isItsOwn := func(m *message) bool { return m.ref.Agent == id }
-	c.timed.delayed = slices.DeleteFunc(slices.Clone(c.timed.delayed), isItsOwn) // views share the list
-	if s.unknownState == "" && !s.hasChosen && !s.hasChangedDisk() {
-		return ""
+	for _, w := range []*world{c.alive, c.restarted} {
+		w.delayed = slices.DeleteFunc(slices.Clone(w.delayed), isItsOwn) // views share the list
+		w.weaknesses[id-1] = weakness{}
+		if len(w.delayed) == 0 {
+			w.networkGuess = ""
+		}
 	}
-	if c.isObserved(id) {
-		c.memoryDoubt = cmp.Or(c.memoryDoubt, whenDead(id))
-	}
-	return whenDead(id)
+	return s
 }
 
-// reviewDoubt ends the doubt about the observer once it has the same memory in both worlds. The
-// expiries that have not happened have then left no mark.
-func (c *propertyChecker) reviewDoubt() {
-	if c.memoryDoubt != "" && reflect.DeepEqual(c.timed.memory, c.traced.memory) {
-		c.memoryDoubt = ""
-	}
-}
-
-// hasChangedDisk reports whether a restart would find another state after the expiries.
-func (s *silence) hasChangedDisk() bool {
+// isWrite reports whether a restart would find another disk after a state than after the last step.
+func (s *silence) isWrite(state []byte) bool {
 	m, id := s.last.machine, s.last.Agent
 	if !m.Sys.Node(id).Persists() {
 		return false
 	}
 	before, err := m.Kept(id, s.durable)
-	after, otherErr := m.Kept(id, s.state)
+	after, otherErr := m.Kept(id, state)
 	return cmp.Or(err, otherErr) != nil || !bytes.Equal(before, after)
 }
 

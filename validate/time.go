@@ -94,34 +94,31 @@ func byDue(a, b countdown) int { return cmp.Compare(a.due, b.due) }
 func (c *checker) expireUntil(now int64) {
 	p := c.properties
 	for p.begun && p.result.NotJudged == "" {
-		t, next := c.nextOfSilent()
-		if t == nil || next.due > now {
+		cur, next := c.nextOfSilent()
+		if cur == nil || next.due > now {
 			break
 		}
-		timing, ok := p.expire(p.silenceOf(t), next.action)
-		t.now = max(t.now, next.due)
-		t.apply(timing)
-		if !ok {
-			t.countdowns = nil
-		}
+		timing := p.expire(p.silenceOf(cur), next.action)
+		cur.now = max(cur.now, next.due)
+		cur.apply(timing)
 	}
 	for _, s := range p.silent { //tidy:unordered each is set by itself
 		s.isOver = s.end <= now
 	}
 }
 
-// nextOfSilent returns the first countdown of all silent nodes, with its timeline, or nil.
-func (c *checker) nextOfSilent() (t *timeline, first countdown) {
+// nextOfSilent returns the first countdown of all silent nodes, with its agent, or nil.
+func (c *checker) nextOfSilent() (of *cursor, first countdown) {
 	for _, id := range c.ids {
 		cur := c.cursors[id]
 		if !cur.isSilent() {
 			continue
 		}
-		if next := slices.MinFunc(cur.countdowns, byDue); t == nil || next.due < first.due {
-			t, first = &cur.timeline, next
+		if next := slices.MinFunc(cur.countdowns, byDue); of == nil || next.due < first.due {
+			of, first = cur, next
 		}
 	}
-	return t, first
+	return of, first
 }
 
 // noteClocks says that the order of the steps is in doubt, if it has led to a violation.

@@ -24,7 +24,9 @@
 // by the nodes' clocks. A property of several agents might fail in another order.
 //
 // A countdown counts until it is due, also if its node is paused or its trace ends before that.
-// A property is not judged where its result depends on whether such a node was still alive.
+// The last state of such a node can show a lease that has ended, so a failure counts only if the
+// property also fails after the node's expiries, or after its restart. If a trace ends without a
+// clean stop, a property is not judged where its result depends on whether the node was still alive.
 package validate
 
 import (
