@@ -143,7 +143,7 @@ var electorRules = map[string]rule{
 	"one holder": hasTwoHolders,
 	"one holder, and expiries never fall": func(before, after assembly) bool {
 		falls := anyElector(func(id model.ID) bool { return after[id].Expiries < before[id].Expiries })
-		return falls || hasTwoHolders(after, before) || hasTwoHolders(before, after)
+		return falls || hasTwoHolders(before, before) || hasTwoHolders(after, after)
 	},
 }
 

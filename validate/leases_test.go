@@ -169,9 +169,6 @@ func TestALeaseCountsUntilItIsDue(t *testing.T) {
 }
 
 func TestOtherPropertiesOfASilentHolder(t *testing.T) {
-	bothHold := func(v model.View) bool {
-		return model.StateOf[leasehold](v, 1).Holds && model.StateOf[leasehold](v, 2).Holds
-	}
 	skipsCrashed := model.Always("one live holder", func(v model.View) error {
 		if bothHold(v) && !v.Crashed(1) {
 			return errors.New("both hold it")

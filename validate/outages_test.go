@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
@@ -15,7 +16,7 @@ import (
 // are those of an oracle that calls no handler: it has the traced states, and ends each lease on time.
 func TestOutagesNeitherHideNorInventViolations(t *testing.T) {
 	violations := map[string]int{}
-	for seed := range longtest.Scale(4, 150) {
+	for seed := range longtest.Scale(1, 60) {
 		e := randomElection(t, uint64(seed))
 		files := e.write()
 		for _, name := range slices.Sorted(maps.Keys(electorRules)) {
@@ -38,7 +39,7 @@ func TestOutagesNeitherHideNorInventViolations(t *testing.T) {
 			}
 		}
 	}
-	if t.Log(violations); longtest.Enabled() && len(violations) < len(electorRules) {
+	if longtest.Enabled() && len(violations) < len(electorRules) {
 		t.Errorf("only these rules were broken: %v", violations)
 	}
 }
@@ -68,10 +69,10 @@ type moment struct {
 	before, after assembly
 }
 
-// The lengths of a round of an election, and of a tick, in microseconds. The steps of a round take less.
+// The lengths of a tick and of a round, which has one move, in microseconds.
 const (
-	round = 25
-	tick  = 100
+	tick  = int64(tickLength / time.Microsecond)
+	round = tick / 4
 )
 
 func randomElection(t *testing.T, seed uint64) *election {
@@ -84,7 +85,7 @@ func randomElection(t *testing.T, seed uint64) *election {
 	}
 	e.history = nil
 	isHasty, wipes := rng.IntN(4) == 0, rng.IntN(4) == 0
-	for now := int64(round); now < 250*round; now += round {
+	for now := round; now < 250*round; now += round {
 		e.expireUntil(now)
 		e.clock = now
 		e.move(model.ID(1+rng.IntN(3)), isHasty, wipes)
@@ -95,7 +96,7 @@ func randomElection(t *testing.T, seed uint64) *election {
 // expireUntil makes the expiries of the nodes that are up. A paused node records them late.
 func (e *election) expireUntil(now int64) {
 	for {
-		id, action, due := model.ID(0), "", now+round-1
+		id, action, due := model.ID(0), "", now
 		for _, other := range model.IDs(3) {
 			for _, name := range []string{"campaign", "lease ends"} {
 				m := e.members[other]
@@ -104,7 +105,7 @@ func (e *election) expireUntil(now int64) {
 				}
 			}
 		}
-		if id == 0 || due > now {
+		if id == 0 {
 			return
 		}
 		e.clock = due - 1

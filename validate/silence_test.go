@@ -1,0 +1,290 @@
+package validate
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace/tracelog"
+)
+
+// renter is a lessee with another disk, restart or ping.
+type renter struct {
+	lessee
+	persist, restart func(leasehold) leasehold
+	ping             func(leasehold) (leasehold, coins)
+}
+
+func (a renter) Persist(s leasehold) leasehold {
+	if a.persist == nil {
+		return a.lessee.Persist(s)
+	}
+	return a.persist(s)
+}
+
+func (a renter) Restart(_ model.ID, _ []model.ID, _ int, s leasehold) (leasehold, coins) {
+	if a.restart != nil {
+		s = a.restart(s)
+	}
+	return s, nil
+}
+
+func (a renter) Actions() []model.Action[leasehold, coin] {
+	actions := a.lessee.Actions()
+	actions[4] = model.Expiry("ping ends", 1, func(s *leasehold) *model.Countdown { return &s.Ping }, a.ping)
+	return actions
+}
+
+// lodger is a renter without a disk.
+type lodger struct{ renter renter }
+
+func (lodger) Fresh(model.ID, []model.ID, int) (leasehold, coins)            { return leasehold{}, nil }
+func (lodger) Receive(s leasehold, _ model.Message[coin]) (leasehold, coins) { return s, nil }
+func (a lodger) Actions() []model.Action[leasehold, coin]                    { return a.renter.Actions() }
+
+func keepAll(s leasehold) leasehold { return s }
+
+func forgetTerm(s leasehold) leasehold {
+	s.Term = 0
+	return s
+}
+
+// campaign begins a term and tells agent 2, again and again.
+func campaign(s leasehold) (leasehold, coins) {
+	s.Term++
+	s.Ping.Start()
+	return s, coins{{To: 2}}
+}
+
+func campaignOnce(s leasehold) (leasehold, coins) {
+	s.Term++
+	return s, nil
+}
+
+func first(v model.View) leasehold  { return model.StateOf[leasehold](v, 1) }
+func second(v model.View) leasehold { return model.StateOf[leasehold](v, 2) }
+
+func never(is func(v model.View) bool) model.Property {
+	return model.Always("never", func(v model.View) error { return failsIf(is(v)) })
+}
+
+func noStep(is func(before, after model.View) bool) model.Property {
+	return model.EveryStep("no step", func(before, after model.View) error { return failsIf(is(before, after)) })
+}
+
+func bothHold(v model.View) bool              { return first(v).Holds && second(v).Holds }
+func haveOneTerm(v model.View) bool           { return first(v).Term > 0 && first(v).Term == second(v).Term }
+func isInSecondTerm(v model.View) bool        { return first(v).Term >= 0 && second(v).Term == 2 }
+func isNoted(v model.View) bool               { return model.ObserverOf[bool](v) }
+func termFalls(before, after model.View) bool { return first(after).Term < first(before).Term }
+func termVanishes(before, after model.View) bool {
+	return first(before).Term == 1 && first(after).Term == 0
+}
+
+// noting returns an observer that remembers whether there was a step of a kind.
+func noting(is func(before, after leasehold) bool) model.Observer {
+	return model.Observe(false, func(isNoted bool, e model.Event) bool {
+		before, _ := e.Before.(leasehold) // nil at the beginning
+		return isNoted || is(before, e.After.(leasehold))
+	})
+}
+
+// oneAfterAnother is the specification of a lease. Its state has a bit for each holder.
+var oneAfterAnother = model.Refines("one after another", model.Spec[int]{
+	Starts: []int{0},
+	Next: func(holders int, step func(string, int)) {
+		if holders == 0 {
+			step("1 takes", 1)
+			step("2 takes", 2)
+		}
+		step("release", 0)
+	},
+}, func(v model.View) (holders int) {
+	for id, s := range model.StatesOf[leasehold](v) {
+		if s.Holds {
+			holders |= int(id)
+		}
+	}
+	return holders
+})
+
+type silenceCase struct {
+	agent     model.Node
+	property  model.Property
+	observer  model.Observer
+	noRestart bool
+	noTick    bool    // as in the traces of v0.1.5
+	pings     bool    // agent 1 starts its ping
+	down      float64 // the ticks until agent 2 takes the lease; 0 means 10
+	then      []string
+	want      string // the verdict of the property
+	afterKill string // the same if agent 1 is killed; empty if that makes no difference
+}
+
+// verdict lets agent 1 take the lease and end. Agent 2 takes it later, and the moves in then follow.
+func (c silenceCase) verdict(t *testing.T, isKilled bool) string {
+	sys := &model.System{Agents: []model.Node{c.agent, c.agent}, Observer: c.observer, Properties: []model.Property{c.property}, Wipe: model.IDs(2)}
+	if !c.noRestart {
+		sys.Restart = sys.Persistent()
+	}
+	r := newRun(t, sys)
+	if c.noTick {
+		r.nodes[0].files[0][0].Head.Tick = 0
+	}
+	r.act(0, 1, "take")
+	if c.pings {
+		r.act(0.1, 1, "ping")
+	}
+	if !isKilled {
+		r.stop(1)
+	}
+	r.act(max(c.down, 10), 2, "take")
+	for _, move := range c.then {
+		if tracelog.First(move) {
+			r.reincarnate(1, move)
+			continue
+		}
+		r.act(max(c.down, 10)+0.5, 2, move)
+	}
+	report := check(t, sys, r.write())
+	verdict := report.Properties[0].Verdict
+	if report.FirstInvalid != nil || (verdict == "violated") != (report.Verdict == Violated) {
+		t.Errorf("the report is %+v", report)
+	}
+	return verdict
+}
+
+func checkSilences(t *testing.T, cases map[string]silenceCase) {
+	for name, c := range cases {
+		for _, isKilled := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%s/killed=%t", name, isKilled), func(t *testing.T) {
+				want := c.want
+				if isKilled && c.afterKill != "" {
+					want = c.afterKill
+				}
+				if got := c.verdict(t, isKilled); got != want {
+					t.Errorf("the verdict is %q, want %q", got, want)
+				}
+			})
+		}
+	}
+}
+
+var restarts = []string{tracelog.Restart}
+
+func TestExpiriesHideNoViolation(t *testing.T) {
+	keeps, forgets := model.Of(renter{ping: campaign}), model.Of(renter{ping: campaign, restart: forgetTerm})
+	inMemory := model.Of(lodger{renter{ping: campaign}})
+	forgetsOnDisk := model.Of(renter{ping: campaignOnce, persist: keepAll, restart: forgetTerm})
+	chooses := model.Choosing(func(c model.Chooser) model.Node {
+		return model.Of(lodger{renter{ping: func(s leasehold) (leasehold, coins) {
+			s.Term += model.Choose(c, 1, 2)
+			return s, nil
+		}}})
+	})
+	vanishes := noting(func(before, after leasehold) bool { return before.Term == 1 && after.Term == 0 })
+	cases := map[string]silenceCase{
+		"a restart forgets the term":       {agent: forgets, property: noStep(termFalls), then: restarts},
+		"the expiries would excuse that":   {agent: forgets, property: noStep(termVanishes), then: restarts},
+		"a wipe loses the term":            {agent: inMemory, property: noStep(termVanishes), then: []string{tracelog.Wipe}},
+		"an observer sees the restart":     {agent: forgets, property: never(isNoted), observer: vanishes, then: restarts},
+		"the countdowns are on disk":       {agent: forgetsOnDisk, property: noStep(termVanishes), then: restarts},
+		"an observer sees such a restart":  {agent: forgetsOnDisk, property: never(isNoted), observer: vanishes, then: restarts},
+		"the disks of two agents conflict": {agent: keeps, property: never(haveOneTerm)},
+		"no tick is known at a restart":    {agent: forgets, property: noStep(termVanishes), then: restarts, noTick: true},
+		"no tick is known, and no restart": {agent: inMemory, property: never(isInSecondTerm), then: []string{"take"}, noTick: true},
+		"a node that returns has not crashed": {agent: forgets, then: restarts, property: noStep(func(before, after model.View) bool {
+			return !before.Crashed(1) && termFalls(before, after)
+		})},
+		"the restart fails because of later steps": {agent: forgets, then: restarts, property: noStep(func(before, after model.View) bool {
+			return second(before).Holds && termFalls(before, after)
+		})},
+		"the ended lease has made the property fail before": {agent: forgets, then: restarts, property: noStep(func(before, after model.View) bool {
+			return bothHold(after) || termVanishes(before, after)
+		})},
+		"an expiry chooses": {agent: chooses, property: never(isNoted), then: []string{"wait"}, observer: noting(func(_, after leasehold) bool {
+			return after.Wait.Running()
+		})},
+		"a message is missing": {agent: keeps, property: never(func(v model.View) bool { return second(v).Holds && len(v.InFlight()) == 0 })},
+	}
+	if longtest.Enabled() {
+		cases["a very long stop"] = silenceCase{agent: inMemory, property: never(isInSecondTerm), then: []string{"take"}, down: 2 * mostExpiries}
+	}
+	for name, c := range cases {
+		c.pings, c.want = true, "violated"
+		cases[name] = c
+	}
+	checkSilences(t, cases)
+}
+
+func TestALeaseEndsWhileItsNodeIsDown(t *testing.T) {
+	plain, onDisk := model.Of(renter{}), model.Of(renter{persist: keepAll})
+	flagOnDisk := model.Of(renter{persist: func(s leasehold) leasehold { return leasehold{Holds: s.Holds} }})
+	endsTooLate := noStep(func(before, after model.View) bool { return bothHold(before) && !first(after).Holds })
+	checkSilences(t, map[string]silenceCase{
+		"a property of states":          {agent: plain, property: never(bothHold), then: restarts, want: "holds"},
+		"a property of moves":           {agent: plain, property: noStep(func(_, after model.View) bool { return bothHold(after) }), want: "holds"},
+		"a refinement":                  {agent: plain, property: oneAfterAnother, then: restarts, want: "holds"},
+		"a refinement, with writes":     {agent: model.Of(renter{ping: campaign}), pings: true, property: oneAfterAnother, then: restarts, want: "holds"},
+		"the restart ends it late":      {agent: plain, property: endsTooLate, then: restarts, want: "holds"},
+		"the same with writes":          {agent: model.Of(renter{ping: campaign}), pings: true, property: endsTooLate, then: restarts, want: notJudged},
+		"the node has no disk":          {agent: model.Of(lodger{}), property: never(bothHold), want: "holds"},
+		"the lease is on disk":          {agent: onDisk, property: never(bothHold), want: "holds"},
+		"only a restart would keep it":  {agent: flagOnDisk, noRestart: true, property: never(bothHold), want: notJudged},
+		"no tick says whether it's due": {agent: plain, noTick: true, property: never(bothHold), want: notJudged},
+	})
+}
+
+func TestANodeThatIsDownNeitherWritesNorSends(t *testing.T) {
+	agent := model.Of(renter{ping: campaign})
+	falls := noting(func(before, after leasehold) bool { return after.Term < before.Term })
+	isAhead := never(func(v model.View) bool { return first(v).Term > 1 })
+	hasMessage := never(func(v model.View) bool { return len(v.InFlight()) > 0 })
+	lacksMessage := never(func(v model.View) bool { return second(v).Holds && len(v.InFlight()) == 0 })
+	conflictsAlive := never(func(v model.View) bool { return !v.Crashed(1) && haveOneTerm(v) })
+	cases := map[string]silenceCase{
+		"a restart keeps the term":      {agent: agent, property: noStep(termFalls), then: restarts, want: "holds"},
+		"an observer sees that":         {agent: agent, property: never(isNoted), observer: falls, then: restarts, want: "holds"},
+		"no write":                      {agent: agent, property: isAhead, want: "holds", afterKill: notJudged},
+		"no write before a restart":     {agent: agent, property: isAhead, then: restarts, want: "holds"},
+		"no message":                    {agent: agent, property: hasMessage, down: 2 * mostDelayed, want: "holds", afterKill: notJudged},
+		"no message excuses a failure":  {agent: model.Of(lodger{renter{ping: campaign}}), property: lacksMessage, want: "violated", afterKill: "holds"},
+		"a killed node can be excluded": {agent: agent, property: conflictsAlive, want: "violated", afterKill: notJudged},
+	}
+	for name, c := range cases {
+		c.pings = true
+		cases[name] = c
+	}
+	checkSilences(t, cases)
+}
+
+// The observer of an explanation has seen a write undone. It must not confirm a later failure that
+// an ended lease causes.
+func TestAnUndoneWriteRaisesNoAlarm(t *testing.T) {
+	release := func(s leasehold) leasehold {
+		s.Holds = false
+		return s
+	}
+	for _, c := range []struct {
+		agent renter
+		want  string
+	}{{renter{ping: campaign}, "holds"}, {renter{ping: campaignOnce, persist: keepAll, restart: release}, notJudged}} {
+		sys := &model.System{
+			Agents: slices.Repeat([]model.Node{model.Of(c.agent)}, 2), Restart: model.IDs(2),
+			Observer:   noting(func(before, after leasehold) bool { return after.Term < before.Term }),
+			Properties: []model.Property{never(func(v model.View) bool { return isNoted(v) || bothHold(v) })},
+		}
+		r := newRun(t, sys)
+		r.act(0, 1, "take")
+		r.act(0.1, 1, "ping")
+		r.act(10, 2, "take")
+		r.reincarnate(1, tracelog.Restart)
+		r.stop(2)
+		r.act(20, 1, "take")
+		if got := check(t, sys, r.write()).Properties[0].Verdict; got != c.want {
+			t.Errorf("the verdict is %q, want %q", got, c.want)
+		}
+	}
+}
