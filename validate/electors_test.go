@@ -123,6 +123,8 @@ type assembly [4]electorate
 // rule is a requirement on a step. It returns true if the step breaks it.
 type rule func(before, after assembly) bool
 
+const oneLeader = "one leader in a term"
+
 // electorRules has requirements that hold in every run of correct electors, unless one is wiped or
 // takes the lease too early.
 var electorRules = map[string]rule{
@@ -137,7 +139,7 @@ var electorRules = map[string]rule{
 			return s.Term == t.Term && s.Vote != 0 && s.Vote != t.Vote
 		})
 	},
-	"one leader in a term": func(_, after assembly) bool {
+	oneLeader: func(_, after assembly) bool {
 		return anyPair(after, func(s, t electorate) bool { return s.Leads && t.Leads && s.Term == t.Term })
 	},
 	"one holder": hasTwoHolders,

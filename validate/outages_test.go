@@ -15,11 +15,16 @@ import (
 // In random runs with kills, clean stops, pauses and wipes, the verdict and the step of the violation
 // are those of an oracle that calls no handler: it has the traced states, and ends each lease on time.
 func TestOutagesNeitherHideNorInventViolations(t *testing.T) {
+	longtest.Require(t)
 	violations := map[string]int{}
-	for seed := range longtest.Scale(1, 60) {
+	for seed := range longtest.Scale(0, 60) {
 		e := randomElection(t, uint64(seed))
 		files := e.write()
 		for _, name := range slices.Sorted(maps.Keys(electorRules)) {
+			// A leader that is down and whose term does not survive that is like an ended lease.
+			if name == oneLeader && (e.wipes || e.elector.forgets == termField) {
+				continue
+			}
 			for _, form := range slices.Sorted(maps.Keys(ruleForms)) {
 				sys := e.elector.system()
 				ruleForms[form](sys, electorRules[name])
@@ -39,7 +44,8 @@ func TestOutagesNeitherHideNorInventViolations(t *testing.T) {
 			}
 		}
 	}
-	if longtest.Enabled() && len(violations) < len(electorRules) {
+	t.Log("violations:", violations)
+	if len(violations) < len(electorRules) {
 		t.Errorf("only these rules were broken: %v", violations)
 	}
 }
@@ -53,6 +59,9 @@ type election struct {
 	rng     *rand.Rand
 	members [4]member // by ID
 	history []moment
+
+	isHasty bool // a node can take the lease before the last one is due
+	wipes   bool // a node can lose its disk
 }
 
 // member is a node of an election. Its times are those of run.clock.
@@ -84,11 +93,12 @@ func randomElection(t *testing.T, seed uint64) *election {
 		e.noteStep(id)
 	}
 	e.history = nil
-	isHasty, wipes := rng.IntN(4) == 0, rng.IntN(4) == 0
+	e.isHasty = rng.IntN(4) == 0
+	e.wipes = rng.IntN(4) == 0
 	for now := round; now < 250*round; now += round {
 		e.expireUntil(now)
 		e.clock = now
-		e.move(model.ID(1+rng.IntN(3)), isHasty, wipes)
+		e.move(model.ID(1 + rng.IntN(3)))
 	}
 	return e
 }
@@ -116,7 +126,7 @@ func (e *election) expireUntil(now int64) {
 }
 
 // move makes at most one step of a node, or begins an outage or a pause.
-func (e *election) move(id model.ID, isHasty, wipes bool) {
+func (e *election) move(id model.ID) {
 	m := &e.members[id]
 	if e.clock <= m.until {
 		return
@@ -127,10 +137,11 @@ func (e *election) move(id model.ID, isHasty, wipes bool) {
 		return
 	}
 	length := []int64{0, 0, 0, 2, 5, 12, 40}[e.rng.IntN(7)] * tick
+	mayTake := e.isHasty || !e.isLeased()
 	switch n := e.rng.IntN(20); {
 	case m.isDown:
 		move := tracelog.Restart
-		if wipes && n < 5 {
+		if e.wipes && n < 5 {
 			move = tracelog.Wipe
 		}
 		e.reincarnate(id, move)
@@ -143,7 +154,7 @@ func (e *election) move(id model.ID, isHasty, wipes bool) {
 		e.stop(id)
 	case n == 4:
 		m.until = e.clock + min(length, 5*tick)
-	case n < 8 && (isHasty || !e.isLeased()):
+	case n < 8 && mayTake:
 		e.perform(id, "take")
 	default:
 		e.receive(id)
