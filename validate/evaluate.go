@@ -119,9 +119,10 @@ func (c *propertyChecker) confirm(p model.Property, t transition) (isConfirmed b
 	case isModelStep:
 		answers = append(answers, c.answer(p, t.before.alive, t.after.alive))
 	case isCausedByRestart:
-		// The failure can need what others have done during the silence, which the early restart lacks.
+		// The failure can need what others have done during the silence, which the early restart
+		// lacks.
 		answers = append(answers, c.answer(p, t.before.alive, t.after.alive))
-		reason = whenDead(t.Agent)
+		reason = t.ended.cause()
 	}
 	for _, a := range answers {
 		isTrusted := a.doubt == "" || isCausedByRestart
@@ -137,8 +138,9 @@ func (c *propertyChecker) confirm(p model.Property, t transition) (isConfirmed b
 	return false, reason
 }
 
-// whyAliveDiffers returns why a property that the traced world does not decide is not judged: a node
-// whose trace just ends may have gone on, and decided it. The result is empty if there is no reason.
+// whyAliveDiffers returns why a property that the traced world does not decide is not judged: a
+// node whose trace just ends may have gone on, and decided it. The result is empty if there is no
+// reason.
 func (c *propertyChecker) whyAliveDiffers(p model.Property, t transition) string {
 	id, ok := c.firstMaybeAlive()
 	isOfUndoneWrites := p.Kind == model.KindStep && t.isUndone

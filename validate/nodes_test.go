@@ -31,8 +31,8 @@ func (d *drive) Save(record []byte) error {
 	return nil
 }
 
-// succeedHolder runs three nodes, and returns their traces. Node 1 takes the lease and stops cleanly.
-// Node 2 takes the lease some ticks later, and then node 1 restarts.
+// succeedHolder runs three nodes, and returns their traces. Node 1 takes the lease and stops
+// cleanly. Node 2 takes the lease some ticks later, and then node 1 restarts.
 func succeedHolder(t *testing.T, sys *model.System, ticks time.Duration) []string {
 	const tick = 100 * time.Millisecond
 	dir := t.TempDir()

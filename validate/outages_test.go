@@ -12,8 +12,9 @@ import (
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
-// In random runs with kills, clean stops, pauses and wipes, the verdict and the step of the violation
-// are those of an oracle that calls no handler: it has the traced states, and ends each lease on time.
+// In random runs with kills, clean stops, pauses and wipes, the verdict and the step of the
+// violation are those of an oracle that calls no handler: it has the traced states, and ends each
+// lease on time.
 func TestOutagesNeitherHideNorInventViolations(t *testing.T) {
 	longtest.Require(t)
 	violations := map[string]int{}

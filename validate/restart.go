@@ -8,9 +8,9 @@ import (
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
-// A restart depends only on the disk, so the model can make it at any time after a node's last step.
-// The restarted world makes it just before the first countdown is due. The node then stays in that
-// state, like one that restarts again before each expiry.
+// A restart depends only on the disk, so the model can make it at any time after a node's last
+// step. The restarted world makes it just before the first countdown is due. The node then stays in
+// that state, like one that restarts again before each expiry.
 
 // outage is what the traces say about a node after the last durable step of an incarnation.
 type outage struct {
@@ -56,15 +56,15 @@ func (c *propertyChecker) restartEarly(s *silence, running []countdown) {
 	}
 }
 
-// inventRestart returns the next step of a silent node if the traces have it, and otherwise a restart
-// that sends nothing. ok is false if the node has no disk, or if the handler fails.
+// inventRestart returns the next step of a silent node if the traces have it, and otherwise a
+// restart that sends nothing. ok is false if the node has no disk, or if the handler fails.
 func (c *propertyChecker) inventRestart(s *silence) (step invention, ok bool) {
 	if s.next != nil {
 		r := s.next.step(1)
 		if !tracelog.First(r.Move) {
 			return step, false // the step is invalid
 		}
-		step, err := c.invent(r.machine, r.Step, s.next.head.Kept)
+		step, err := c.invent(s, r.machine, r.Step, s.next.head.Kept)
 		return step, err == nil
 	}
 	m, id := s.last.machine, s.last.Agent
@@ -76,16 +76,16 @@ func (c *propertyChecker) inventRestart(s *silence) (step invention, ok bool) {
 		return step, false
 	}
 	first := tracelog.Point{Agent: id, Incarnation: s.last.Incarnation + 1, Seq: 1}
-	step, err = c.invent(m, tracelog.Step{Point: first, Move: tracelog.Restart}, disk)
+	step, err = c.invent(s, m, tracelog.Step{Point: first, Move: tracelog.Restart}, disk)
 	step.Sent = nil
 	if !slices.Contains(c.Sys.Restart, id) {
-		step.doubt = fmt.Sprintf("%s, and the system does not let it restart", whenDead(id))
+		step.doubt = fmt.Sprintf("%s, and the system does not let it restart", s.cause())
 	}
 	return step, err == nil
 }
 
-// isLeaseOnDisk reports whether a countdown runs again after a restart, and ends for good with a write.
-// Such a lease must end when it is due like any other, and only its expiry can end it.
+// isLeaseOnDisk reports whether a countdown runs again after a restart, and ends for good with a
+// write. Such a lease must end when it is due like any other, and only its expiry can end it.
 func (c *propertyChecker) isLeaseOnDisk(s *silence, action string, restart model.Timing) bool {
 	m := s.last.machine
 	expiries := model.Countdowns(m.Sys.Node(s.last.Agent))
@@ -93,6 +93,6 @@ func (c *propertyChecker) isLeaseOnDisk(s *silence, action string, restart model
 	if restart.Started&bit == 0 {
 		return false
 	}
-	expiry, err := c.invent(m, s.expiry(action), s.durable)
+	expiry, err := c.invent(s, m, s.expiry(action), s.durable)
 	return err == nil && expiry.Timing.Started&bit == 0 && s.isWrite(expiry.After)
 }

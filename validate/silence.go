@@ -26,9 +26,10 @@ import (
 // is reached.
 //
 // An invented step cannot cause a violation, because the traced world has none. A lease that has
-// ended cannot cause one, because a proved property holds in both explanations. And an expiry cannot
-// hide one, unless a restart would remove it too: the restarted world has no expiry, and its node
-// starts from the disk that the traces show.
+// ended cannot cause one, because a proved property holds in both explanations, unless it relies on
+// a message that a node which is down has really not sent. And an expiry cannot hide one, unless a
+// restart would remove it too: the restarted world has the disk that the traces show, and no expiry
+// except that of a lease on disk. What both remove is, for all that validate can tell, a lease.
 //
 // If a trace just ends, its file may be truncated and the node alive. A property that fails only in
 // the alive world is then not judged. After a clean stop, or before a traced restart, the node was
@@ -52,8 +53,8 @@ type silence struct {
 // mayBeAlive reports whether the node can have made steps that its trace lacks.
 func (s *silence) mayBeAlive() bool { return !s.isStopped && s.next == nil }
 
-// After so many expiries of a silent node, its countdowns are not started again. The second limit is
-// for traces without the length of a tick, in which all expiries are due at once.
+// After so many expiries of a silent node, its countdowns are not started again. The second limit
+// is for traces without the length of a tick, in which all expiries are due at once.
 const (
 	mostExpiries       = 100_000
 	mostExpiriesAtOnce = 100
@@ -77,9 +78,9 @@ func (c *propertyChecker) silenceOf(cur *cursor) *silence {
 // expire invents an expiry, and returns what it does to the countdowns of its node.
 func (c *propertyChecker) expire(s *silence, action string) model.Timing {
 	id := s.last.Agent
-	step, err := c.invent(s.last.machine, s.expiry(action), s.state)
+	step, err := c.invent(s, s.last.machine, s.expiry(action), s.state)
 	if err != nil {
-		reason := fmt.Sprintf("%s, and its expiry %q cannot be repeated: %s", whenDead(id), action, firstLine(err))
+		reason := fmt.Sprintf("%s, and its expiry %q cannot be repeated: %s", s.cause(), action, firstLine(err))
 		for _, w := range c.worldsOfExpiries(s) {
 			c.weaken(w, id, weakness{guess: reason, doubt: reason})
 		}
@@ -90,11 +91,11 @@ func (c *propertyChecker) expire(s *silence, action string) model.Timing {
 	limit := mostExpiries
 	if s.last.tick == 0 {
 		limit = mostExpiriesAtOnce
-		step.guess = whenDead(id) + ", and its trace does not say how long a tick lasts"
+		step.guess = s.cause() + ", and its trace does not say how long a tick lasts"
 	}
 	if s.expiries > limit {
 		step.Timing = model.Timing{Stopped: step.Timing.Stopped | step.Timing.Started}
-		step.guess = cmp.Or(step.guess, fmt.Sprintf("%s, and it is silent for more than %d expiries", whenDead(id), limit))
+		step.guess = cmp.Or(step.guess, fmt.Sprintf("%s, and it is silent for more than %d expiries", s.cause(), limit))
 	}
 	if s.isStopped {
 		step.Sent = nil
@@ -128,14 +129,14 @@ type invention struct {
 	state any // after it, as properties read it
 }
 
-// invent calls the handler of a step. If that makes choices which the step lacks, it takes the first
-// alternatives.
-func (c *propertyChecker) invent(m *machine.Machine, step tracelog.Step, before []byte) (invention, error) {
+// invent calls the handler of a step. If that makes choices which the step lacks, it takes the
+// first alternatives.
+func (c *propertyChecker) invent(s *silence, m *machine.Machine, step tracelog.Step, before []byte) (invention, error) {
 	var made invention
 	id := step.Agent
 	o, err := m.Execute(&step, before)
 	if len(o.Chosen.Indexes) > len(step.Choices) {
-		step.Choices, made.guess = o.Chosen.Indexes, whenDead(id)
+		step.Choices, made.guess = o.Chosen.Indexes, s.cause()
 		o, err = m.Execute(&step, before)
 	}
 	if err != nil {
@@ -160,7 +161,7 @@ func (c *propertyChecker) applyInvented(w *world, s *silence, step invention) {
 		switch {
 		case m.To < 1 || int(m.To) > len(c.Sys.Agents): // it is for a client
 		case len(w.delayed) == mostDelayed:
-			w.networkGuess = whenDead(id)
+			w.networkGuess = s.cause()
 		default:
 			ref := tracelog.Ref{Point: s.last.Point, Index: s.messages}
 			w.delayed = append(w.delayed, &message{ref: ref, to: m.To, body: m.Body, sentAt: math.MaxInt})
@@ -198,6 +199,14 @@ func (s *silence) isWrite(state []byte) bool {
 	before, err := m.Kept(id, s.durable)
 	after, otherErr := m.Kept(id, state)
 	return cmp.Or(err, otherErr) != nil || !bytes.Equal(before, after)
+}
+
+// cause begins the reason why a property is not judged because of the silence.
+func (s *silence) cause() string {
+	if s.mayBeAlive() {
+		return whenDead(s.last.Agent)
+	}
+	return fmt.Sprintf("it depends on a countdown that is due while agent %d is down", s.last.Agent)
 }
 
 func whenDead(id model.ID) string {

@@ -123,7 +123,8 @@ type silenceCase struct {
 	afterKill string // the same if agent 1 is killed; empty if that makes no difference
 }
 
-// verdict lets agent 1 take the lease and end. Agent 2 takes it later, and the moves in then follow.
+// verdict lets agent 1 take the lease and end. Agent 2 takes it later, and the moves in then
+// follow.
 func (c silenceCase) verdict(t *testing.T, isKilled bool) string {
 	sys := &model.System{Agents: []model.Node{c.agent, c.agent}, Observer: c.observer, Properties: []model.Property{c.property}, Wipe: model.IDs(2)}
 	if !c.noRestart {
@@ -223,7 +224,9 @@ func TestALeaseEndsWhileItsNodeIsDown(t *testing.T) {
 	plain, onDisk := model.Of(renter{}), model.Of(renter{persist: keepAll})
 	flagOnDisk := model.Of(renter{persist: func(s leasehold) leasehold { return leasehold{Holds: s.Holds} }})
 	endsTooLate := noStep(func(before, after model.View) bool { return bothHold(before) && !first(after).Holds })
+	panics := model.Of(lodger{renter{ping: func(leasehold) (leasehold, coins) { panic("no ping") }}})
 	checkSilences(t, map[string]silenceCase{
+		"an expiry panics":              {agent: panics, pings: true, property: never(bothHold), want: notJudged},
 		"a property of states":          {agent: plain, property: never(bothHold), then: restarts, want: "holds"},
 		"a property of moves":           {agent: plain, property: noStep(func(_, after model.View) bool { return bothHold(after) }), want: "holds"},
 		"a refinement":                  {agent: plain, property: oneAfterAnother, then: restarts, want: "holds"},
@@ -286,5 +289,46 @@ func TestAnUndoneWriteRaisesNoAlarm(t *testing.T) {
 		if got := check(t, sys, r.write()).Properties[0].Verdict; got != c.want {
 			t.Errorf("the verdict is %q, want %q", got, c.want)
 		}
+	}
+}
+
+// The explanations are in doubt about agent 2, which is down and cannot restart.
+func TestARestartIsJudgedWhileAnotherNodeIsDown(t *testing.T) {
+	vanishes := func(before, after leasehold) bool { return before.Term == 1 && after.Term == 0 }
+	asserts := noting(func(before, after leasehold) bool {
+		if vanishes(before, after) {
+			panic("the term vanishes")
+		}
+		return false
+	})
+	readsBoth := noStep(func(before, after model.View) bool { return !second(after).Holds && termVanishes(before, after) })
+	forgets := model.Of(renter{ping: campaignOnce, persist: keepAll, restart: forgetTerm})
+	for _, sys := range []*model.System{
+		{Agents: []model.Node{forgets, model.Of(renter{})}, Properties: []model.Property{readsBoth}},
+		{Agents: []model.Node{forgets, forgets}, Observer: asserts},
+	} {
+		sys.Restart = []model.ID{1}
+		r := newRun(t, sys)
+		r.act(0, 2, "ping")
+		r.stop(2)
+		r.act(5, 1, "take")
+		r.act(5.1, 1, "ping")
+		r.stop(1)
+		r.clock += 10 * tick
+		r.reincarnate(1, tracelog.Restart)
+		verdicts(t, check(t, sys, r.write()), Violated)
+	}
+}
+
+func TestAKeptTermHoldsWhileAnotherTraceJustEnds(t *testing.T) {
+	agent := model.Of(renter{ping: campaign})
+	sys := &model.System{Agents: []model.Node{agent, agent}, Restart: model.IDs(2), Properties: []model.Property{noStep(termFalls)}}
+	r := newRun(t, sys)
+	r.act(0, 2, "ping")
+	r.act(0.1, 1, "ping")
+	r.clock += 10 * tick
+	r.reincarnate(1, tracelog.Restart)
+	if p := check(t, sys, r.write()).Properties[0]; p.Verdict != "holds" {
+		t.Errorf("the result is %+v", p)
 	}
 }

@@ -23,10 +23,11 @@
 // each agent's steps in their order, a delivery after its sending, and otherwise
 // by the nodes' clocks. A property of several agents might fail in another order.
 //
-// A countdown counts until it is due, also if its node is paused or its trace ends before that.
-// The last state of such a node can show a lease that has ended, so a failure counts only if the
+// A countdown counts until it is due, also if its node is paused or its trace ends before that. The
+// last state of such a node can show a lease that has ended, so a failure counts only if the
 // property also fails after the node's expiries, or after its restart. If a trace ends without a
-// clean stop, a property is not judged where its result depends on whether the node was still alive.
+// clean stop, a property is not judged where its result depends on whether the node was still
+// alive.
 package validate
 
 import (

@@ -107,7 +107,7 @@ func (c *propertyChecker) forgetWrites(s *silence) {
 	case !c.hasExcused && len(c.silent) == 0: // no lease that has ended shows in the traced world
 		c.restarted.takeMemory(c.traced)
 	default:
-		c.restarted.memoryWeakness.add(weakness{doubt: whenDead(s.last.Agent)})
+		c.restarted.memoryWeakness.add(weakness{doubt: s.cause()})
 	}
 	c.alive.takeMemory(c.restarted)
 }
@@ -183,7 +183,7 @@ func (c *propertyChecker) view(of *world, time int, crashed model.IDSet) stepper
 		Memory: func() any {
 			c.lack(c.unknownMemory)
 			if w.failure != nil {
-				c.lack("it depends on when a node has ended, which no trace shows")
+				c.lack("it reads the observer, which fails after a step that the traces do not have")
 			}
 			c.weakness.add(w.memoryWeakness)
 			return w.memory
