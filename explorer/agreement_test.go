@@ -140,6 +140,7 @@ func countsOf(r *explorer.Report, want counts) counts {
 		LabelNodes: *r.LabelNodes, LabelEdges: *r.LabelEdges, LabelWipeEdges: *r.LabelWipeEdges,
 		ShortestHalt: orNever(r.ShortestHalt), ShortestViolation: never, HaltDepth: want.HaltDepth,
 		Unhandled: map[string]int{}, Sometimes: map[string]int{}, Violations: want.Violations, Tested: map[string]int{}, ReadNetwork: want.ReadNetwork, Effects: want.Effects,
+		Activities: want.Activities,
 	}
 	for _, b := range r.Bounds {
 		if b.Name != "halt" { // no search expands such states

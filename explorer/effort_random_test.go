@@ -5,7 +5,6 @@ import (
 	"hash/crc32"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -76,6 +75,7 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 		return false
 	}
 	want, verdict := verdictsOf(sys)
+	happens := reference(sys).Activities
 	for _, step := range []string{effort.Hunting, effort.SymbolicSearch, effort.Skipping, effort.InOrder, effort.Sweep, effort.OnSet, effort.SmallerSearch, effort.BreadthFirst} {
 		o := explorer.Options{Seed: seed}
 		work := int64(littleWork)
@@ -89,6 +89,7 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 		}
 		r := spend(t, sys, o, work, only(step))
 		comparePaths(t, sys, r)
+		happens.compareNote(t, step, r)
 		if r.Verdict != explorer.Incomplete && r.Verdict != verdict {
 			t.Errorf("%s: the verdict is %q, want %q", step, r.Verdict, verdict)
 		}
@@ -122,11 +123,6 @@ func (c *effortClaims) compareCaveats(t *testing.T, sys model.System, proof *exp
 	for _, caveat := range proof.Caveats {
 		if !has(complete, caveat) {
 			t.Errorf("only the proof has the caveat %+v", caveat)
-		}
-	}
-	for name := range strings.FieldsFuncSeq(proof.NeverHappened, func(r rune) bool { return strings.ContainsRune(":,;", r) }) {
-		if !strings.Contains(complete.NeverHappened, name) {
-			t.Errorf("the proof has the note %q, and a complete search %q", proof.NeverHappened, complete.NeverHappened)
 		}
 	}
 	sayNever := []explorer.CaveatKind{explorer.CaveatIdleProperty, explorer.CaveatTrivial, explorer.CaveatPreventedFault, explorer.CaveatIdleTimer, explorer.CaveatIdleObserver}

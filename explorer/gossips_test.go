@@ -19,6 +19,7 @@ type gossip struct {
 	begin   habit
 	expiry  *habit // nil without a countdown
 	timers  bool   // its actions are timers
+	named   bool   // the name of each action contains the ID of the friend
 	haltsAt int
 	refuses int // the state in which it does not accept the first kind of message
 
@@ -94,6 +95,7 @@ type rumour struct {
 }
 
 func (r rumour) said() (kind, hops int) { return r.kind, r.hops }
+func (r rumour) Kind() string           { return fmt.Sprint("rumour", r.about) }
 
 func (g *gossip) has(f flaw, s mind) bool {
 	return g.flaw == f && s.self == g.culprit && s.at == g.flawAt
@@ -177,7 +179,7 @@ func (g *gossip) Actions() (actions []model.Action[mind, speech]) {
 		if g.timers {
 			a.Kind = model.Timer
 		}
-		actions = append(actions, a)
+		actions = append(actions, g.variantsOf(a)...)
 	}
 	if g.expiry != nil {
 		actions = append(actions, model.Expiry("alarm", 1, func(s *mind) *model.Countdown { return &s.alarm }, func(s mind) (mind, []model.Message[speech]) {
@@ -185,6 +187,24 @@ func (g *gossip) Actions() (actions []model.Action[mind, speech]) {
 		}))
 	}
 	return actions
+}
+
+// variantsOf returns an action for each friend if the gossip is named, and otherwise the action.
+// A search with symmetry makes only some of them.
+func (g *gossip) variantsOf(a model.Action[mind, speech]) (variants []model.Action[mind, speech]) {
+	if !g.named {
+		return []model.Action[mind, speech]{a}
+	}
+	for friend := range model.ID(1 + len(slices.Concat(g.classes...))) {
+		variant := a
+		variant.Name = fmt.Sprint(a.Name, " with ", friend)
+		variant.Do = func(s mind) (mind, []model.Message[speech], bool) {
+			next, sent, isEnabled := a.Do(s)
+			return next, sent, isEnabled && s.friend == friend
+		}
+		variants = append(variants, variant)
+	}
+	return variants
 }
 
 func (g *gossip) Accepts(s mind, m model.Message[speech]) bool {
@@ -224,11 +244,16 @@ func drawGossips(seed uint64) gossips {
 		{{1, 2}}, {{1, 2, 3}}, {{1, 2, 3}}, {{1, 2}, {3}}, {{2, 3}, {1}}, {{1, 3, 4}, {2}}, {{1, 2, 3, 4}}, {{1, 3}, {2, 4}},
 	}[r.IntN(8)]
 	g.Agents = make([]model.Node, len(slices.Concat(g.Symmetric...)))
+	g.Bodies = []any{unsigned{}}
+	for about := range model.ID(1 + len(g.Agents)) {
+		g.Bodies = append(g.Bodies, rumour{about: about})
+	}
 	culprit, timed := g.Symmetric[0][r.IntN(len(g.Symmetric[0]))], r.IntN(6) == 0 || g.flaw == keepsCountdown
 	timers := r.IntN(4) == 0
 	for _, class := range g.Symmetric {
 		agent := drawGossip(r, timed)
 		agent.classes, agent.timers, agent.flaw, agent.culprit, agent.flawAt = g.Symmetric, timers, g.flaw, culprit, r.IntN(5)/2
+		agent.named = seed%4 < 2
 		started := r.IntN(3) > 0
 		for _, id := range class {
 			g.Agents[id-1] = model.Of(agent)

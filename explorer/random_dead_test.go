@@ -198,6 +198,7 @@ func drawDeaf(seed uint64) (sys model.System, canCap bool) {
 	one := func(in int) bool { return r.IntN(in) == 0 }
 	agents := 2 + r.IntN(4)/3
 	sys = model.System{Name: "deaf", Network: model.Network(r.IntN(2)), Starts: map[model.ID]string{1: "x"}, Budgets: map[model.Budget]int{}}
+	sys.Bodies = speeches()
 	if one(6) {
 		sys.Network = model.Fifo + model.Network(r.IntN(2))
 	}

@@ -129,7 +129,7 @@ func drawInEnvironment(seed uint64) model.System {
 // drawChatty draws a system in which messages are answered for ever while fair timers wait, so that it depends on
 // fairness what they come to.
 func drawChatty(r *rand.Rand) model.System {
-	sys := model.System{Name: "chatty", Network: model.Network(r.IntN(4))}
+	sys := model.System{Name: "chatty", Network: model.Network(r.IntN(4)), Bodies: speeches()}
 	agents := 1 + r.IntN(2)
 	for range agents {
 		bot := drawRobot(r, agents, 4, 2)

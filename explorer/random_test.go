@@ -248,6 +248,7 @@ func compareVerdict(t *testing.T, r *explorer.Report, want counts) {
 	if r.Verdict != verdict || (r.Violation != nil) != all[explorer.Violated] {
 		t.Errorf("the system is %q, want %q; a violation is shown: %t", r.Verdict, verdict, r.Violation != nil)
 	}
+	want.Activities.compareNote(t, r.Search, r)
 	if r.Complete && r.Verdict != explorer.Violated {
 		compareCaveats(t, r, want)
 	}
@@ -315,6 +316,7 @@ func compareClaims(t *testing.T, seed uint64, sys model.System, truth counts) {
 	o.Graph = explorer.LabelGraph
 	r := explore(t, sys, o)
 	comparePaths(t, sys, r)
+	truth.Activities.compareNote(t, r.Search+" that ends early", r)
 	for i, p := range sys.Properties {
 		want := wholeVerdict(p, truth, g)
 		if got := r.Properties[i].Verdict; got != explorer.Incomplete && got != want {

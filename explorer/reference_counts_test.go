@@ -27,6 +27,7 @@ type counts struct {
 	ReadNetwork                     map[string]bool // the properties that do
 	Edges                           []string        // "R1I0I0 -> R1P1I0 {Prepare;1->2;n=1}", sorted
 	Effects                         effects
+	Activities                      activities
 }
 
 // effects say whether a message was delivered, whether one changed anything, and
@@ -92,7 +93,7 @@ const never = -1
 
 func newCounts() counts {
 	return counts{
-		ShortestHalt: never, ShortestViolation: never, HaltDepth: never,
+		ShortestHalt: never, ShortestViolation: never, HaltDepth: never, Activities: activities{},
 		Effects:   effects{actions: set{}, looked: set{}, foundNothing: set{}, possible: set{}, permitted: set{}},
 		Unhandled: map[string]int{}, Sometimes: map[string]int{}, Violations: map[string]int{}, Tested: map[string]int{}, ReadNetwork: map[string]bool{},
 	}
@@ -129,6 +130,7 @@ func (r *tally) visit(w world) []moved {
 	r.nodes.add(w.label(r.s))
 	if w.moves == 0 {
 		r.judgeStart(r.s, w)
+		r.Activities.addMessages(r.s, w.inFlight)
 	}
 	if r.judge(r.s, w) {
 		return nil
@@ -187,6 +189,7 @@ func (w world) ends(s *model.System, moves []moved) bool {
 // agent or the observer knows.
 func (r *tally) see(w world, m moved) {
 	r.Transitions++
+	r.Activities.addMove(r.s, m)
 	if encode(w.agents)+encode(w.memory) != encode(m.next.agents)+encode(m.next.memory) {
 		r.ask(r.s, w, m.next, func(p model.Property) bool { return p.Kind == model.KindStep })
 	}

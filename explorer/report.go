@@ -58,8 +58,9 @@ type Report struct {
 
 	// NeverHappened names the kinds of model.System.Bodies that no run sends, and the actions that
 	// are never possible. A property may hold only because of that. It is set only in a Complete
-	// report without a Violation. It can lack a kind that only a simpler system sends, or only a
-	// fault that the budgets or assumptions exclude. Its wording can change.
+	// report without a Violation. It names nothing that can happen, but it can name too little:
+	// a proof or a shift also makes moves that no run has, and so does a fault that the budgets or
+	// assumptions exclude. Its wording can change.
 	NeverHappened string `json:"never_happened,omitempty"`
 
 	// Symmetry contains the classes of agents that the search has exchanged, or nil; see Options.Symmetry. All counts

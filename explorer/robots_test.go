@@ -90,6 +90,9 @@ type (
 	unsigned struct{ kind, hops int } // nobody reads who sent it
 )
 
+// speeches returns the bodies that a system of robots declares.
+func speeches() []any { return []any{even{}, odd{}, unsigned{}} }
+
 func (e even) said() (kind, hops int) { return e.kind, e.hops }
 func (o odd) said() (kind, hops int)  { return o.kind, o.hops }
 func (o odd) Detail() string          { return fmt.Sprintf("h=%d", o.hops) }
@@ -176,7 +179,7 @@ func (r *robot) Label(s mood) string { return string(rune('A' + s.at/2)) }
 func draw(seed uint64) model.System {
 	r := rand.New(rand.NewPCG(seed, 0))
 	agents, states, kinds := 1+r.IntN(3), 1+r.IntN(4), 1+r.IntN(4)
-	sys := model.System{Name: "robots", Network: model.Network(r.IntN(2)), Starts: map[model.ID]string{}}
+	sys := model.System{Name: "robots", Network: model.Network(r.IntN(2)), Starts: map[model.ID]string{}, Bodies: speeches()}
 	for id := model.ID(1); int(id) <= agents; id++ {
 		wiped := r.IntN(3) == 0
 		if wiped {
@@ -201,7 +204,7 @@ func draw(seed uint64) model.System {
 func drawLong(seed uint64) model.System {
 	r := rand.New(rand.NewPCG(seed, 1))
 	agents, states, kinds := 1+r.IntN(3), 1+r.IntN(4), 1+r.IntN(4)
-	sys := model.System{Name: "long", Starts: map[model.ID]string{1: "x"}}
+	sys := model.System{Name: "long", Starts: map[model.ID]string{1: "x"}, Bodies: speeches()}
 	if r.IntN(3) == 0 {
 		sys.Wipe = []model.ID{model.ID(1 + r.IntN(agents))}
 	}

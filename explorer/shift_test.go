@@ -130,6 +130,10 @@ func TestRandomShifts(t *testing.T) {
 		if err != nil {
 			t.Fatalf("with seed %d: %v", seed, err)
 		}
+		if r.NeverHappened != "" {
+			seen["a note"]++
+			reference(finite).Activities.compareNote(t, fmt.Sprint("with seed ", seed), r)
+		}
 		isFolded := strings.Contains(fmt.Sprint(r.Assumptions), "larger counters")
 		for i, p := range r.Properties {
 			if q := want.Properties[i]; p.Verdict != q.Verdict || len(p.Witness) != len(q.Witness) {
@@ -150,7 +154,7 @@ func TestRandomShifts(t *testing.T) {
 		}
 	}
 	t.Logf("in %d systems: %v", n, seen)
-	for _, what := range []string{"holds", "violated", "livelock"} {
+	for _, what := range []string{"holds", "violated", "livelock", "a note"} {
 		if n >= 500 && seen[what] < n/20 {
 			t.Errorf("%s: %d are too few to show much", what, seen[what])
 		}
@@ -162,6 +166,8 @@ type epoch struct {
 	At   int
 	Term model.Counter
 }
+
+func (e epoch) Kind() string { return fmt.Sprintf("token %d in term %d", e.At, min(e.Term, 2)) }
 
 // modulus is the number modulo which counters are counted; 0: none.
 type modulus model.Counter
@@ -187,6 +193,7 @@ func drawEpochs(seed uint64, m modulus) model.System {
 	tokens := 1 + r.IntN(2)
 	sys := systemOf(drawEpochAgent(r, m, tokens), drawEpochAgent(r, m, 0))
 	sys.Network, sys.Budgets = []model.Network{model.Bag, model.Bag, model.Fifo}[r.IntN(3)], map[model.Budget]int{}
+	sys.Bodies = []any{epoch{0, 1}, epoch{0, 2}, epoch{1, 1}, epoch{1, 2}}
 	if one(5) {
 		sys.Crash = []model.ID{2}
 	}

@@ -148,9 +148,11 @@ func (c *simplerClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(systems)) {
 		spied, want := s.in(systems[name])
-		if truth := reference(spied); truth.Halted > 0 {
+		truth := reference(spied)
+		if truth.Halted > 0 {
 			t.Errorf("with %s, an agent halts", name)
 		}
+		truth.Activities.compareUnused(t, step+", with "+name, proof.Unused)
 		for _, text := range slices.Sorted(maps.Keys(want)) {
 			if !seen[text] {
 				t.Fatalf("%s, %+v, on a %s: with %s, the proof has missed %s", step, s, sys.Network, name, text)

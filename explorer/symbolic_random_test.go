@@ -160,10 +160,12 @@ func (c *symbolicClaims) compareStates(t *testing.T, sys model.System, o symboli
 			t.Errorf("%+v: %d states, and the reference has %d", o, s.States, truth.States)
 		}
 		compareTimeouts(t, spied, r, o)
+		truth.Activities.compareUnused(t, "the symbolic search", s.Unused(s.Evidence()))
+		truth.Activities.compareSeen(t, "the symbolic search", s.Activities())
 	}
 	checkPartialReads(t, sys, o)
 	if sys.Network.Ordered() {
-		c.compareSkips(t, sys, want)
+		c.compareSkips(t, sys, want, truth.Activities)
 	}
 	c.count(sys.Network.String())
 	c.countIf(sys.AllCuts() != nil, "cuts")
@@ -174,13 +176,14 @@ func (c *symbolicClaims) compareStates(t *testing.T, sys model.System, o symboli
 }
 
 // compareSkips checks that receivers which may skip messages show the properties no less.
-func (c *symbolicClaims) compareSkips(t *testing.T, sys model.System, want set) {
+func (c *symbolicClaims) compareSkips(t *testing.T, sys model.System, want set, happens activities) {
 	spied, got := withSpies(sys)
-	r, _ := exploreSymbolically(t, spied, symbolic.Options{Skips: true})
+	r, s := exploreSymbolically(t, spied, symbolic.Options{Skips: true})
 	if r.Ending != symbolic.Proved { // skipping can lead to a halt, or have no end
 		return
 	}
 	c.count("skips")
+	happens.compareUnused(t, "with skips", s.Unused(s.Evidence()))
 	for seen := range want {
 		if !got[seen] {
 			t.Fatalf("with skips, no property has seen %s", seen)

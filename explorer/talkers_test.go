@@ -14,7 +14,7 @@ type talk struct{ At, Said int }
 // kinds of faults. Few robots are small enough for the reference once their messages cross.
 func drawTalkers(r *rand.Rand) model.System {
 	sys := systemOf(drawTalker(r, 2), drawTalker(r, 1))
-	sys.Name = "talkers"
+	sys.Name, sys.Bodies = "talkers", []any{0}
 	sys.Network = []model.Network{model.Fifo, model.TCP}[r.IntN(2)]
 	sys.TimersLast = r.IntN(3) == 0
 	for range 2 {

@@ -51,6 +51,10 @@ type Table struct {
 	Results      int      // number of results: for messages, own moves, the observer and queues
 	AnyHalted    bool     // a known state is halted
 
+	// Answers contains the effects of all moves with a message that send something. Unlike
+	// State.Received, it also has those of ReceiveAll, whose transitions are not stored.
+	Answers []*Effect
+
 	bytes        int // the approximate size of all states, bodies and transitions
 	effects      effects
 	ahead        ahead

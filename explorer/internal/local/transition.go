@@ -66,6 +66,9 @@ func (c effects) get(t *Table, o *call.Outcome, sent []uint32) *Effect {
 		e.Spends != spends || e.Needs != needs || e.Timing != o.Timing || !slices.Equal(e.Sent, sent) {
 		e = &Effect{Action: action, Choice: o.Move.Choice, Sent: sent, Kind: kind, Spends: spends, Fate: kind.Fate(t.Model.Network), Fault: kind.Fault(), Needs: needs, Timing: o.Timing}
 		c[h] = e
+		if kind.OfMessage() && len(sent) > 0 {
+			t.Answers = append(t.Answers, e)
+		}
 	}
 	return e
 }

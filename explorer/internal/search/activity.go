@@ -13,6 +13,7 @@ import (
 // The table of local transitions tells what the agents have done, because a search computes only the transitions of the states that it
 // reaches. The exception is an own move with a condition, such as a budget or a clock: the table has it even if its turn never comes.
 // Such a move counts only if a stored state permits it or, in a search that stores none, if the search has made it.
+// With symmetry, its images count with it.
 
 // Activity is an action of an agent, or a kind of message that it sends to another.
 type Activity struct {
@@ -89,18 +90,8 @@ func (s *Search) Activities() map[Activity]bool {
 	for _, start := range s.Starts {
 		sent = append(sent, s.Sys.InFlight(start)...)
 	}
-	effects := map[*local.Effect]bool{}
-	for a := range s.Sys.Agents {
-		for i := range s.Sys.Agents[a].States {
-			s.Sys.Agents[a].States[i].Received(func(_ uint32, moves []local.Transition) {
-				for _, tr := range moves {
-					if !effects[tr.Effect] {
-						effects[tr.Effect] = true
-						sent = append(sent, tr.Sent...)
-					}
-				}
-			})
-		}
+	for _, e := range s.Sys.Answers {
+		sent = append(sent, e.Sent...)
 	}
 	slices.Sort(sent)
 	for _, a := range s.sending(slices.Compact(sent)) {
@@ -176,6 +167,7 @@ func (s *Search) ownActivities(of func(step) []Activity) map[Activity]bool {
 			}
 		}
 	}
+	s.addImages(open)
 	seen := map[Activity]bool{}
 	confirm := func(isPossible func(step) bool) {
 		for x, activities := range open { //tidy:unordered it fills a set

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -39,27 +38,29 @@ func (s *Search) Unused(e Evidence) Unused {
 	}
 	maps.DeleteFunc(messages, func(kind string, _ bool) bool { return e.sentByTimers[kind] })
 	exhausted := uint16(s.Sys.ZeroBudgets())
+	for _, answer := range s.Sys.Answers {
+		if answer.Spends&exhausted == 0 {
+			send(answer.Sent)
+		}
+	}
+	// A folded state makes no moves, and the kind of a message can depend on its counters. The table
+	// has the shifts that were checked.
+	knowsTimers := e.sentByTimers != nil && !s.HasFolded()
 	for a := range s.Sys.Agents {
 		timers := s.timersOf(a, e)
-		use := func(_ uint32, moves []local.Transition) {
-			for _, tr := range moves {
+		states := s.Sys.Agents[a].States
+		for i := 0; i < len(states) && len(messages)+len(actions) > 0; i++ {
+			for _, tr := range states[i].Own {
 				hasExpired, isTimer := timers[tr.Action]
 				isIdleTimer := isTimer && !hasExpired
 				if tr.Spends&exhausted != 0 || isIdleTimer {
 					continue
 				}
 				delete(actions, tr.Action)
-				isInEvidence := isTimer && tr.Kind == model.Act && e.sentByTimers != nil
+				isInEvidence := isTimer && tr.Kind == model.Act && knowsTimers
 				if !isInEvidence {
 					send(tr.Sent)
 				}
-			}
-		}
-		states := s.Sys.Agents[a].States
-		for i := 0; i < len(states) && len(messages)+len(actions) > 0; i++ {
-			use(0, states[i].Own)
-			if len(messages) > 0 {
-				states[i].Received(use)
 			}
 		}
 	}

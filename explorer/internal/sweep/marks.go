@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
+	"github.com/caulk-go/caulk/internal/agent/version"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -162,6 +163,7 @@ func (w *sweep) activities() map[search.Activity]bool {
 	}
 	for n, m := range w.marks.all {
 		if w.marks.isReached[n] && m.activity != (search.Activity{}) {
+			m.activity.Action = version.SeenAction(m.activity.Action) // as in search.Search.Activities
 			seen[m.activity] = true
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/longtest"
@@ -59,7 +60,18 @@ func compareVectors(t *testing.T, d *design, found *truth, o Options) Result {
 		got[classes] = true
 		return nil
 	})}
-	r, _ := sweepOf(t, sys, o)
+	for a := range found.done {
+		if a.Kind != "" {
+			sys.Bodies = append(sys.Bodies, declared(a.Kind))
+		}
+	}
+	r, s := sweepOf(t, sys, o)
+	unused := s.Unused(r.Evidence)
+	for a := range found.done {
+		if slices.Contains(unused.Messages, a.Kind) || slices.Contains(unused.Actions, a.Action) {
+			t.Errorf("%+v happens, but these are said to be unused: %+v", a, unused)
+		}
+	}
 	switch {
 	case r.Ending != Proved:
 		t.Errorf("the result is %+v", r)
@@ -70,6 +82,11 @@ func compareVectors(t *testing.T, d *design, found *truth, o Options) Result {
 	}
 	return r
 }
+
+// declared is a body that stands for its kind.
+type declared string
+
+func (d declared) Kind() string { return string(d) }
 
 // compareVerdict checks a property without a projection, and reports whether it is violated.
 func compareVerdict(t *testing.T, r *rand.Rand, d *design, found *truth, o Options) (isViolated bool) {

@@ -1,6 +1,7 @@
 package symmetry
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -199,6 +200,25 @@ func (g *Group) isImage(agent int, tr, candidate *local.Transition, e int) bool 
 		}
 	}
 	return slices.Equal(got, want)
+}
+
+// ImagesOfOwn yields the agent and the effect of each image of an own transition, for exchanges
+// that generate all others. It reads only the table, which has these images once Check has seen
+// the transition.
+func (g *Group) ImagesOfOwn(agent int, state uint32, tr local.Transition) iter.Seq2[int, *local.Effect] {
+	return func(yield func(int, *local.Effect) bool) {
+		for _, e := range g.generators {
+			image, known := g.image(item{agent, state}, e)
+			if !known {
+				continue
+			}
+			for _, candidate := range g.sys.Agents[image.domain].States[image.number].Own {
+				if g.isImage(agent, &tr, &candidate, e) && !yield(image.domain, candidate.Effect) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // checkObserver checks the observer's reaction to a transition. If that has several images, one of them must fit.
