@@ -24,7 +24,18 @@ type losses struct {
 	// agent does the like.
 	ofPath map[search.Activity]bool
 
-	isCertain bool // a search or a proof has seen all activities of the fixed twin
+	isCertain bool // all activities of the fixed twin are known, and not only a sample
+}
+
+// namesSenders reports whether some activities have the sender of each message. A proof leaves out
+// partitions and crashes, and without these, the senders of anonymous messages make no difference.
+func namesSenders(activities map[search.Activity]bool) bool {
+	for a := range activities { //tidy:unordered any one suffices
+		if a.Agent == 0 {
+			return false
+		}
+	}
+	return true
 }
 
 func areAlike(a, b search.Activity) bool { return a.Action == b.Action && a.Kind == b.Kind }
@@ -68,12 +79,14 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 	before.searchBreadthFirst(t.Unit / 30)
 	before.hunt(t.Unit / 30)
 	lost.keep(ofProof)
+	lost.isCertain = ofProof != nil && namesSenders(ofProof)
 	if before.err != nil || lost.areNone() {
 		return lost, before.err
 	}
 
 	after := newSurvey(t, fixed, c.fixed.Properties, func(s *search.Search) (isEnough bool) {
 		lost.keep(s.Activities())
+		lost.isCertain = lost.isCertain || hasSeenAll(s)
 		lost.sometimes = slices.DeleteFunc(lost.sometimes, func(name string) bool {
 			return s.Checker.Any(func(p *property.Property) bool { return p.Name == name && p.Reached() })
 		})
@@ -81,12 +94,11 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 	})
 	after.searchBreadthFirst(t.Unit / 100)
 	after.hunt(c.fixed.Work / 30)
-	if ofProof == nil { // otherwise the proof has seen all that the fixed twin does
+	if !lost.isCertain {
 		after.followHints(lost.goals, c.fixed.Work/2)
 	}
 	after.searchBreadthFirst(c.fixed.Work / 3)
 	maps.Copy(lost.activities, lost.ofPath)
-	lost.isCertain = ofProof != nil || after.hasSeenAll
 	return lost, after.err
 }
 
@@ -98,9 +110,8 @@ type survey struct {
 	sometimes []model.Property
 	learn     func(*search.Search) (isEnough bool) // receives each search of the twin
 
-	isOver     bool
-	hasSeenAll bool  // a search was complete
-	err        error // errUnfinished, that of a hang, or nil
+	isOver bool
+	err    error // errUnfinished, that of a hang, or nil
 }
 
 func newSurvey(t *effort.Turn, sys *model.System, properties []model.Property, learn func(*search.Search) bool) *survey {
@@ -160,11 +171,12 @@ func (v *survey) take(s *search.Search, err error) {
 		return
 	}
 	hasLearnedAll := v.learn(s)
-	v.hasSeenAll = s.IsComplete() && s.Found != nil
-	v.isOver = hasLearnedAll || v.hasSeenAll
+	v.isOver = hasLearnedAll || hasSeenAll(s)
 
 	lacksMemory := s.Cut != nil && s.Cut.Name == search.OutOfMemory
 	if lacksMemory || s.IsLate() {
 		v.isOver, v.err = true, errUnfinished
 	}
 }
+
+func hasSeenAll(s *search.Search) bool { return s.IsComplete() && s.Found != nil }

@@ -3,6 +3,7 @@ package twins_test
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -69,6 +70,16 @@ func hasLostActivity(r *explorer.TwinsReport) bool {
 	return slices.ContainsFunc(r.Fixed.Caveats, func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatLostActivity })
 }
 
+func says(r *explorer.TwinsReport, text string) bool {
+	return slices.ContainsFunc(r.Fixed.Caveats, func(c explorer.Caveat) bool { return strings.Contains(c.Text, text) })
+}
+
+func TestALossIsCertainAfterACompleteSearch(t *testing.T) {
+	if r := explore(t, election(2, 1), election(2, 3)); !says(r, "only the broken twin has a message") {
+		t.Errorf("the caveats are %v", r.Fixed.Caveats)
+	}
+}
+
 func TestTheExpectedPropertyDirectsTheSearch(t *testing.T) {
 	twin := func(quorum int) explorer.Twin {
 		twin := election(2, quorum)
@@ -129,5 +140,73 @@ func TestAFixThatLosesTheFaultOfThePath(t *testing.T) {
 	}
 	if r := explore(t, broken, twin(model.Of(writer{between: []files{{Body: true}}}))); r.Proof == nil || r.Fixed.Caveats != nil {
 		t.Errorf("with the body first, the proof is %+v, with the caveats %v", r.Proof, r.Fixed.Caveats)
+	}
+}
+
+// anonymous is a word whose sender nobody reads.
+type anonymous struct{ word }
+
+func (anonymous) HidesSender() {}
+
+// lock tells agent 1 when it has got a number of words in the right order.
+type lock struct{ length int }
+
+func (lock) Fresh(model.ID, []model.ID, int) (int, []model.Message[any]) { return 0, nil }
+
+func (l lock) Receive(right int, m model.Message[any]) (int, []model.Message[any]) {
+	switch {
+	case right == l.length:
+		return right, []model.Message[any]{{To: 1, Body: anonymous{"open"}}}
+	case m.Body == right%4:
+		return right + 1, nil
+	}
+	return 0, nil
+}
+
+// dial sends the words of a lock, and bystander only multiplies the states.
+type (
+	dial      struct{}
+	bystander struct{}
+)
+
+func (dial) Fresh(model.ID, []model.ID, int) (int, []model.Message[any]) {
+	return 0, []model.Message[any]{{To: 2, Body: 0}, {To: 2, Body: 1}, {To: 2, Body: 2}, {To: 2, Body: 3}}
+}
+
+func (dial) Receive(n int, _ model.Message[any]) (int, []model.Message[any]) { return n, nil }
+
+func (bystander) Fresh(self model.ID, _ []model.ID, _ int) (uint8, []model.Message[any]) {
+	return 0, []model.Message[any]{{To: self, Body: 0}}
+}
+
+func (bystander) Receive(n uint8, _ model.Message[any]) (uint8, []model.Message[any]) {
+	return (n + 1) % 8, nil
+}
+
+// locked returns a twin whose bug is a short lock.
+func locked(length int, network model.Network) explorer.Twin {
+	bystanders := slices.Repeat([]model.Node{model.Of(bystander{})}, 24)
+	isLong := model.EachAgent("a long lock", func(_ model.ID, right int) error { return failIf(right == length && length < 2) })
+	return explorer.Twin{System: model.System{
+		Agents: append([]model.Node{model.Of(dial{}), model.Of(lock{length})}, bystanders...), Network: network,
+		Cuts: []model.Cut{{From: []model.ID{1}, To: []model.ID{2}}}, Budgets: map[model.Budget]int{model.Partitions: 1},
+		Properties: []model.Property{isLong},
+	}}
+}
+
+// Only with partitions does a set tell the senders of anonymous messages apart, and a proof leaves
+// the partitions out. The answer of the long lock is too deep and too rare for any other search.
+func TestAProofThatForgetsSendersLosesNoActivity(t *testing.T) {
+	longtest.Require(t)
+	if r := explore(t, locked(1, model.Set), locked(30, model.Set)); r.Proof == nil || hasLostActivity(r) {
+		t.Errorf("the proof is %+v, with the caveats %v", r.Proof, r.Fixed.Caveats)
+	}
+}
+
+// On a bag, the long lock never answers. But it does in the proof, and no other search ends.
+func TestALossIsOnlySeenInASample(t *testing.T) {
+	longtest.Require(t)
+	if r := explore(t, locked(1, model.Bag), locked(30, model.Bag)); !says(r, "only the broken twin has a message") || !says(r, "as far as the searches went") {
+		t.Errorf("the caveats are %v", r.Fixed.Caveats)
 	}
 }
