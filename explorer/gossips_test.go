@@ -234,7 +234,10 @@ type gossips struct {
 }
 
 // drawGossips draws a system with one or two classes, of which two fifths have a flaw.
-func drawGossips(seed uint64) gossips {
+func drawGossips(seed uint64) gossips { return drawNamedGossips(seed, false) }
+
+// drawNamedGossips is drawGossips, with or without IDs in the names of actions.
+func drawNamedGossips(seed uint64, named bool) gossips {
 	r := rand.New(rand.NewPCG(seed, 11))
 	g := gossips{System: model.System{Name: "gossips", Network: model.Network(r.IntN(6) % 4), Starts: map[model.ID]string{}}, biased: r.IntN(2) == 0}
 	if r.IntN(5) < 2 {
@@ -253,7 +256,7 @@ func drawGossips(seed uint64) gossips {
 	for _, class := range g.Symmetric {
 		agent := drawGossip(r, timed)
 		agent.classes, agent.timers, agent.flaw, agent.culprit, agent.flawAt = g.Symmetric, timers, g.flaw, culprit, r.IntN(5)/2
-		agent.named = seed%4 < 2
+		agent.named = named
 		started := r.IntN(3) > 0
 		for _, id := range class {
 			g.Agents[id-1] = model.Of(agent)

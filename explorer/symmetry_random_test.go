@@ -49,7 +49,7 @@ func FuzzSymmetry(f *testing.F) {
 
 // compareSymmetric compares one system, to a depth if it is large. It returns what kind of case it was.
 func compareSymmetric(t *testing.T, seed uint64) (cases []string) {
-	return compareGossips(t, seed, drawGossips(seed))
+	return compareGossips(t, seed, drawNamedGossips(seed, seed%4 < 2))
 }
 
 func compareGossips(t *testing.T, seed uint64, g gossips) (cases []string) {
