@@ -113,6 +113,8 @@ func (a *Algorithm) System(c Config) (System, error) {
 		return System{}, fmt.Errorf("%s: %w", a.Name, err)
 	}
 	s.original = s.code()
+	s.original.Name, s.original.Drift = s.Name, s.Drift
+	s.original.Cuts, s.original.Upgrade = slices.Clone(s.Cuts), slices.Clone(s.Upgrade)
 	return s, nil
 }
 
@@ -125,7 +127,8 @@ func (s *System) code() *System {
 }
 
 // Original is only for caulk's engine.
-// It returns the fields with code, as Algorithm.System has made them, and nil for any other system.
+// It returns the fields with code, and Name, Drift, Cuts and Upgrade, as Algorithm.System has made
+// them, and nil for any other system.
 // The result must not be modified.
 func (s *System) Original() *System { return s.original }
 

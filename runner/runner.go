@@ -109,7 +109,8 @@ type Config struct {
 
 	// Explore is the command line that checks System. If a fault happens that System does not allow, the log and
 	// the status show it, with the flags for this fault. Empty: "explore", with the flags of the
-	// whole system, except for the parameters in model.Algorithm.Deployed.
+	// whole system, except for the parameters in model.Algorithm.Deployed. If no algorithm has made
+	// System, or its code was changed after that, only the flags for the fault are shown.
 	Explore string
 
 	// Trace is the folder for the trace; empty: none.

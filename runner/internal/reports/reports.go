@@ -2,13 +2,13 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
 
+	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
@@ -82,8 +82,14 @@ func (r *Reports) Exceed(b model.Budget, what, flags string) {
 	if r.Has(faultOf(b)) {
 		return
 	}
-	explore := cmp.Or(r.Explore, "explore "+trace.CommandLine(searchFlags(r.System)...))
-	r.Add(faultOf(b), fmt.Sprintf("%s, which the checked system does not allow: check it with %s %s", what, explore, flags))
+	search := flags + " in a search"
+	switch {
+	case r.Explore != "":
+		search = r.Explore + " " + flags
+	case smaller.IsAsMade(r.System):
+		search = "explore " + trace.CommandLine(searchFlags(r.System)...) + " " + flags
+	}
+	r.Add(faultOf(b), fmt.Sprintf("%s, which the checked system does not allow: check it with %s", what, search))
 }
 
 // searchFlags returns the flags of a system, with the bounds that keep its search finite.

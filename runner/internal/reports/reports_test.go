@@ -2,6 +2,7 @@ package reports
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/model"
@@ -32,5 +33,38 @@ func TestOnlyTheFirstForbiddenFaultOfAKindIsReported(t *testing.T) {
 	}
 	if !slices.Equal(r.List(), want) || logged != 2 {
 		t.Errorf("%d lines are logged, and the reports are %q", logged, r.List())
+	}
+}
+
+type quiet struct{}
+
+func (quiet) Fresh(model.ID, []model.ID, int) (int, []model.Message[int]) { return 0, nil }
+
+func (quiet) Receive(s int, _ model.Message[int]) (int, []model.Message[int]) { return s, nil }
+
+func TestOnlyAnUnchangedSystemIsNamedByItsAlgorithm(t *testing.T) {
+	const withoutName = "check it with --lossy in a search"
+	a := model.Algorithm{Name: "quiet", Make: func(model.Config) model.System { return model.System{Agents: []model.Node{model.Of(quiet{})}} }}
+	holds := model.Always("holds", func(model.View) error { return nil })
+	for _, c := range []struct {
+		change func(*model.System)
+		want   string
+	}{
+		{func(*model.System) {}, "check it with explore --algo quiet --agents 1 --network bag --lossy"},
+		{func(s *model.System) { s.Properties = []model.Property{holds} }, withoutName},
+		{func(s *model.System) { s.Name = "other" }, withoutName},
+		{func(s *model.System) { s.Drift = 1 }, withoutName},
+		{func(s *model.System) { *s = model.System{Name: s.Name, Agents: s.Agents} }, withoutName},
+	} {
+		sys, err := a.System(model.Config{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.change(&sys)
+		r := Reports{System: &sys, Self: 1, Log: nodelog.New(func(string) {}, nil)}
+		r.CheckLoss("a message was lost")
+		if got := r.List(); len(got) != 1 || !strings.HasSuffix(got[0], c.want) {
+			t.Errorf("the reports are %q, want one that ends with %q", got, c.want)
+		}
 	}
 }
