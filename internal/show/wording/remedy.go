@@ -39,13 +39,17 @@ func remedy(r *explorer.Report, reader Reader) string {
 // proveLowered says how to give a whole effort to the setting of a remedy.
 func proveLowered(r *explorer.Report, reader Reader) string {
 	found := r.Effort.Remedy
-	if reader.Explore == nil {
-		return fmt.Sprintf("add a case with %s that wants the verdict holds", smaller.Setting(found.Lowered))
-	}
 	flags := slices.Clone(found.Flags)
 	open := slices.DeleteFunc(slices.Clone(r.Properties), func(p explorer.PropertyReport) bool { return p.Verdict != explorer.Incomplete })
 	if len(open) == 1 { // the flag takes only one
 		flags = append(flags, "--property", open[0].Name)
 	}
-	return "run " + reader.Explore(append(flags, "--effort", strconv.Itoa(r.Effort.Amount), "--aim", "holds")...)
+	command := reader.explore(append(flags, "--effort", strconv.Itoa(r.Effort.Amount), "--aim", "holds")...)
+	switch {
+	case command != "":
+		return "run " + command
+	case reader.Reader == knob.Test:
+		return fmt.Sprintf("add a case with %s that wants the verdict holds", smaller.Setting(found.Lowered))
+	}
+	return fmt.Sprintf("search with %s, and aim at the verdict holds", smaller.Setting(found.Lowered))
 }

@@ -20,7 +20,15 @@ type Reader struct {
 	IsVerbose bool // it also wants to know how a proof was made
 
 	Further string                       // the command line that searches further, or ""
-	Explore func(flags ...string) string // returns the command line that searches another setting; it can be nil
+	Explore func(flags ...string) string // returns the command line that searches another setting, or ""; it can be nil
+}
+
+// explore calls Explore, unless that is nil.
+func (r Reader) explore(flags ...string) string {
+	if r.Explore == nil {
+		return ""
+	}
+	return r.Explore(flags...)
 }
 
 // Result is a report in words.
@@ -90,8 +98,8 @@ func open(r *explorer.Report, reader Reader) (lines []string) {
 	}
 	for _, v := range smallerViolations(r.Effort) {
 		text := fmt.Sprintf("%q is violated with %s, but that path is no violation here", v.property, v.setting)
-		if reader.Explore != nil {
-			text += "; to see it, run " + reader.Explore(v.flags...)
+		if command := reader.explore(v.flags...); command != "" {
+			text += "; to see it, run " + command
 		}
 		lines = append(lines, printable.Line(text))
 	}
