@@ -49,6 +49,8 @@ type Side struct {
 	UnhandledPairs int        `json:"unhandled_pairs"`
 	Violation      *Violation `json:"violation"` // the nearest
 
+	TimeoutLimit *int `json:"timeout_limit,omitempty"` // as in Report
+
 	// Deprecated: Use UnhandledPairs.
 	AwryPairs int `json:"awry_pairs"`
 }
@@ -120,6 +122,7 @@ func sideOf(r *Report) Side {
 	return Side{
 		Setting: r.Setting, Verdict: r.Verdict, Complete: r.Complete, Bounds: r.Bounds,
 		States: r.States, Transitions: r.Transitions, UnhandledPairs: len(unhandledOf(r)), Violation: r.Violation,
+		TimeoutLimit: r.TimeoutLimit,
 	}
 }
 

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/internal/walk"
@@ -32,7 +34,8 @@ type Recorded struct {
 	Grounds []string     // what it rests on, and its caveats
 	Story   *story.Story // nil if there is no path
 
-	reason string // in full
+	reason    string // in full
+	canReplay bool   // the command replay takes its file
 }
 
 // recordedFile is what the reports of all commands and path files have in common.
@@ -77,10 +80,10 @@ func ReadRecorded(text []byte) (*Recorded, error) {
 			return nil, fmt.Errorf("its report is damaged: %w", err)
 		}
 		result := words(&whole)
-		r.Verdict, r.Grounds = result.Headline, result.Grounds()
+		r.Verdict, r.Grounds = result.Headline, append(result.Grounds(), result.Notes...)
 		isByProof := whole.Verdict == explorer.Holds && whole.Effort != nil && whole.Effort.Proved != nil
 		if isByProof { // any other headline has its count
-			r.Grounds = append(r.Grounds, "size of the proof: "+printable.Plural(whole.States, "state")+" of a simpler system")
+			r.Grounds = append(r.Grounds, "size of the proof: "+sizeOfProof(&whole))
 		}
 		r.Fails = whole.Verdict == explorer.Violated || whole.Violation != nil
 	case file.Schema == trace.Schema:
@@ -97,10 +100,22 @@ func ReadRecorded(text []byte) (*Recorded, error) {
 	if path == nil || path.Path == nil {
 		return r, nil
 	}
-	var err error
-	r.reason = path.Reason
+	_, err := trace.Read(bytes.NewReader(text))
+	r.reason, r.canReplay = path.Reason, err == nil
 	r.Story, err = path.story()
 	return r, err
+}
+
+// sizeOfProof says how many states the proof of a report has, and of which system.
+func sizeOfProof(r *explorer.Report) string {
+	states := plural(r.States, "state")
+	if hasUncountedStates(r) {
+		states += " or more"
+	}
+	if r.Effort.IsOfSystem {
+		return states + " of the system itself"
+	}
+	return states + " of a simpler system"
 }
 
 // describeOther sets the verdict of a file that is not the report of one search. That is the outcome of its whole command, because a
@@ -117,6 +132,7 @@ func (r *Recorded) describeOther(text []byte, file *recordedFile, violation *rec
 		if !c.Older.Complete || !c.Newer.Complete {
 			outcome += ", as far as the searches went"
 		}
+		outcome += timeouts.RestsOn(cmp.Or(c.Newer.TimeoutLimit, c.Older.TimeoutLimit))
 	case file.Broken != nil:
 		var twins explorer.TwinsReport
 		if err := textfile.Unmarshal(text, &twins); err != nil {
@@ -127,7 +143,8 @@ func (r *Recorded) describeOther(text []byte, file *recordedFile, violation *rec
 		}
 		outcome = wording.Twins(&twins)
 		if twins.Fixed != nil {
-			r.Grounds, r.Fails = words(twins.Fixed).Caveats, twins.Fixed.Verdict == explorer.Violated
+			r.Grounds, r.Fails = words(twins.Fixed).Summary(), twins.Fixed.Verdict == explorer.Violated
+			r.Grounds[0] = "The fixed twin: " + r.Grounds[0]
 		}
 	default:
 		outcome = cmp.Or(file.Verdict, r.Verdict)
@@ -183,7 +200,7 @@ func (p *recordedPath) story() (*story.Story, error) {
 	return s.Clean(), nil
 }
 
-// Write writes the result as text. replay is the command that replays its path.
+// Write writes the result as text. replay is the command that replays its file, if that is possible.
 func (r *Recorded) Write(p *terminal.Page, replay string) {
 	p.Line("%s\n%s", p.Paint(terminal.Bold, r.Name), r.Verdict)
 	writeLines(p, "", r.Grounds)
@@ -197,6 +214,10 @@ func (r *Recorded) Write(p *terminal.Page, replay string) {
 	writeDetails(p, strings.ReplaceAll(strings.TrimSpace(r.reason), "\n", "\n    ")) // indented, so that no line looks like a verdict
 	if r.Story.Start == nil {
 		p.Line("The file has only the moves, and not what they change.")
+	}
+	if !r.canReplay {
+		p.Line("This is %s.", NotReplayed)
+		return
 	}
 	p.Line("This is %s. To run today's code on the path: %s", NotReplayed, printable.Line(replay))
 }

@@ -2,7 +2,7 @@ package report
 
 import (
 	"regexp"
-	"slices"
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/cli/internal/terminal"
@@ -52,9 +52,29 @@ func FuzzRecorded(f *testing.F) {
 	})
 }
 
-func TestARecordedProofKeepsItsCount(t *testing.T) {
-	r, err := ReadRecorded([]byte(`{"schema": "caulk/report/v1", "verdict": "holds", "states": 1234, "effort": {"proved": ["p"]}}`))
-	if err != nil || !slices.Contains(r.Grounds, "size of the proof: 1,234 states of a simpler system") {
-		t.Errorf("%+v, %v", r, err)
+func TestWhatARecordedResultSays(t *testing.T) {
+	const (
+		holds    = `"schema": "caulk/report/v1", "verdict": "holds"`
+		violated = `"verdict": "violated", "violation": {"property": "p", "moves": 0, "path": []}`
+		replay   = "To run today's code on the path: replay it"
+	)
+	for _, c := range []struct{ fields, has, lacks string }{
+		{holds + `, "states": 1234, "effort": {"proved": ["p"]}`, "size of the proof: 1,234 states of a simpler system", "itself"},
+		{holds + `, "states": 1234, "effort": {"proved": ["p"], "of_system": true}`, "size of the proof: 1,234 states of the system itself", "simpler"},
+		{holds + `, "complete": true, "states": 4611686018427387904, "effort": {"proved": ["p"], "symbolic": true}`, "states or more of a simpler system", "itself"},
+		{holds + `, "notes": ["it was slow"]`, "Note: it was slow", replay},
+		{`"schema": "caulk/report/v1", "algo": "a", "agents": 1, ` + violated, replay, "size of the proof"},
+		{`"schema": "caulk/diff/v1", "newer": {"timeout_limit": 2, ` + violated + `}`, "this rests on the limit of 2 timeouts", replay},
+		{`"schema": "caulk/twins/v1", "broken": {` + violated + `}, "fixed": {"verdict": "holds", "assumptions": ["it rains"]}`, "assuming: it rains", replay},
+	} {
+		r, err := ReadRecorded([]byte("{" + c.fields + "}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var page terminal.Page
+		r.Write(&page, "replay it")
+		if text := page.String(); !strings.Contains(text, c.has) || strings.Contains(text, c.lacks) {
+			t.Errorf("{%s} must have %q, and lack %q:\n%s", c.fields, c.has, c.lacks, text)
+		}
 	}
 }

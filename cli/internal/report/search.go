@@ -145,11 +145,14 @@ func isSymbolic(r *explorer.Report) bool {
 	return r.Effort != nil && r.Effort.IsSymbolic && r.Complete
 }
 
+// hasUncountedStates reports whether a symbolic search has reached the number at which its count ends.
+func hasUncountedStates(r *explorer.Report) bool { return isSymbolic(r) && r.States >= 1<<62 }
+
 // exploredText describes the order and the extent of the search.
 func exploredText(r *explorer.Report, isVerbose bool) string {
 	isOfProof := r.Effort != nil && r.Effort.Proved != nil && r.Complete
 	switch {
-	case isSymbolic(r) && r.States >= 1<<62: // there the count ends
+	case hasUncountedStates(r):
 		return "or more, in the proof"
 	case isOfProof && !isVerbose:
 		return "in the proof; more with --verbose"

@@ -1,9 +1,11 @@
 package report
 
 import (
+	"encoding/json"
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 )
@@ -97,6 +100,7 @@ func TestTranscripts(t *testing.T) {
 			if last := lines[len(lines)-1]; !strings.HasPrefix(last, string(r.Verdict)) {
 				t.Errorf("the last line is not the verdict: %s", last)
 			}
+			compareRecorded(t, r, page.String())
 			compareWithFile(t, filepath.Join("testdata", "transcripts", name+".txt"), "-- the command --\n"+page.String()+"\n-- a test --\n"+wording.TestLog(r, &sys))
 		})
 	}
@@ -115,5 +119,30 @@ func compareWithFile(t *testing.T, file, got string) {
 	}
 	if d := cmp.Diff(string(want), got); d != "" {
 		t.Errorf("%s differs; if that is right, run make update (-want +got):\n%s", file, d)
+	}
+}
+
+// compareRecorded checks that a stored report says what its command has said, and no more.
+func compareRecorded(t *testing.T, r *explorer.Report, said string) {
+	t.Helper()
+	stored, err := json.Marshal(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	recorded, err := ReadRecorded(stored)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := append([]string{recorded.Verdict}, recorded.Grounds...)
+	for _, line := range lines {
+		isOwn := strings.HasPrefix(line, "size of the proof: ") || strings.HasPrefix(line, "next: ") // it knows no commands
+		if !isOwn && !strings.Contains(printable.Squeeze(said), printable.Squeeze(line)) {
+			t.Errorf("only the stored report says: %s", line)
+		}
+	}
+	for _, line := range words(r).Summary() {
+		if !slices.Contains(lines, line) {
+			t.Errorf("the stored report does not say: %s", line)
+		}
 	}
 }
