@@ -6,10 +6,11 @@
 //	func main() { os.Exit(cli.Main(myalgos.All())) }
 //
 // Results go to standard output, progress and errors to standard error. The
-// exit status is 0 if every property holds, at least up to the depth that the
-// user set; 1 if a property is violated or a handler panics; 2 for bad usage, bad
-// input, and an algorithm that cannot be searched; 3 if the search ended early; and
-// 125 if replay finds that a move of the path is no longer possible. Without
+// exit status is 0 if no violation was found: the verdict is then holds, untested,
+// or incomplete because of a depth, an effort or a boundary. It is 1 if a property
+// is violated or a handler panics; 2 for bad usage, bad input, and an algorithm that
+// cannot be searched; 3 if the search ended early or was random; and 125 if replay
+// or test finds that a move of the path is no longer possible. Without
 // arguments, the program prints the help to standard error and exits with 2, so that
 // a script with a missing command fails.
 package cli

@@ -26,9 +26,11 @@ With --effort, it answers whether a bug of OLDER is fixed: it proves NEWER in sm
 
 Exit status:
 
-  0  nothing broke in the explored states
+  0  nothing broke in the explored states; with --effort, no violation
+     of the newer algorithm was found, which need not prove the fix
   1  the newer algorithm has a new unhandled message, violated property
-     or panic; with --effort and --strict, also a caveat
+     or panic; with --effort, it has any violation or, with --strict, a
+     caveat or something untested
   2  bad usage
   3  a limit or an interrupt ended the search of the older algorithm, or
      that of the newer one before it broke anything; with --effort, also

@@ -24,7 +24,7 @@ func exploreCommand() *command.Command {
 	return &command.Command{
 		Name:        "explore",
 		Usage:       "search every state of a system for a violated property",
-		Description: `Delivers messages in every order, with the faults that the flags allow at every point, and shows the shortest path to a state that violates a property. The exit status is 0 if there is none, 1 for a violation, 2 for bad usage, and 3 if a limit ended the search early.`,
+		Description: `Delivers messages in every order, with the faults that the flags allow at every point, and shows the shortest path to a state that violates a property. The exit status is 0 if it finds none, which need not be a proof, 1 for a violation, 2 for bad usage, and 3 if a limit ended the search early.`,
 		Details: `The report ends with the verdict and its caveats: doubts that a correct system can cause, too. After a violation, its first line has the reason. If FILE is -, the output goes to standard output and the readable report to standard error.
 
 Exit status:
@@ -37,7 +37,9 @@ Exit status:
      --strict, also a caveat or something untested
   2  bad usage; or a handler is not a pure function, does not return,
      or returns something other than plain values
-  3  incomplete: a limit or an interrupt ended the search early
+  3  incomplete: a limit or an interrupt ended the search early, as the
+     effort of a service can; or an agent halts while a liveness
+     property is pending
 
 If a search does not end soon, add --effort 1. caulk then divides 15 to 30 s among the complete search, hunts for deep violations, smaller settings, and a proof on a set.
 

@@ -36,7 +36,8 @@ If a property is violated and the model has a path to the violation, replay acce
 
 Exit status:
 
-  0  valid: the traces are a behaviour of the model, and no property fails
+  0  valid: the traces are a behaviour of the model, and no property was seen to
+     fail; the report names those that were not judged
   1  invalid: the model has no such step, or a property fails
   2  bad usage; no trace, or no step in any; or a line that cannot be read`,
 		Flags:  append([]command.Flag{{Name: "algo", Category: "The system", Value: "NAME", Doc: "check against this algorithm instead of the one that the traces name"}}, reportFlags()...),

@@ -91,7 +91,8 @@ func overview(p Program) string {
 		terminal.Entry(&b, "  ", 10, c.Name, c.Usage)
 	}
 	fmt.Fprintf(&b, "\n%[1]s help COMMAND describes a command; %[1]s --version prints the version.\n\n", p.Invocation)
-	b.WriteString("Exit status: 0 holds, 1 violated, 2 bad usage or input, 3 ended early;\n125 from replay: a move of the path is no longer possible.\n")
+	b.WriteString("Exit status: 0 no violation found (holds, incomplete or untested), 1 violated,\n" +
+		"2 bad usage or input, 3 ended early; 125 from replay or test: a move of the\npath is no longer possible.\n")
 	return b.String()
 }
 
