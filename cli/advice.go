@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -62,6 +63,13 @@ func advise(c *command.Call, sys *model.System, r *explorer.Report, o explorer.O
 	violated, passed := trySmaller(ctx, space, o, min(r.States, mostTried))
 	suggest := func(t shortSearch, format string, args ...any) {
 		flags := space.Flags(t.setting)
+		if isOfTest(c) {
+			small, _ := space.System(t.setting) // it was searched
+			if !hasFlags(c, &small) {
+				return
+			}
+			flags = timeouts.Flags(&small)[2:] // without --algo
+		}
 		r.Size.Advice = append(r.Size.Advice, explorer.Advice{Text: "search with " + trace.CommandLine(flags...) + ": " + fmt.Sprintf(format, args...), Flags: flags})
 	}
 	for _, t := range largestViolations(violated) {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"reflect"
 	"slices"
 	"strconv"
 
@@ -11,23 +12,33 @@ import (
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
 )
 
 // commandLines makes the commands that the outputs of a search suggest. They repeat the user's own flags where
 // those are enough. They never have the flags of outputs or of other machines, which can be secret.
+// Any other flags of a setting are read back first, and a command is "" if they make another system.
 type commandLines struct {
 	call    *command.Call
 	sys     *model.System // that was searched
 	setting []string      // its flags
+	isExact bool          // they make that system
 }
 
 func commandLinesOf(c *command.Call, sys *model.System) commandLines {
 	setting := c.Words(flags.System(), []command.Flag{flags.From()}, flags.Faults())
 	isInFile := len(c.Args) > 0 || c.IsSet("resume") && !c.IsSet("algo") // a path, reports, or a checkpoint
 	if isInFile {
-		setting = timeouts.Flags(sys)
+		return commandLines{c, sys, timeouts.Flags(sys), hasFlags(c, sys)}
 	}
-	return commandLines{c, sys, setting}
+	return commandLines{c, sys, setting, true}
+}
+
+// hasFlags reports whether the flags of a system make it again. A file can say more than they can,
+// such as that no agent restarts although the algorithm lets some.
+func hasFlags(c *command.Call, sys *model.System) bool {
+	made, err := systemOfFlags(c.Program, timeouts.Flags(sys), flags.From())
+	return err == nil && reflect.DeepEqual(trace.SettingOf(&made), trace.SettingOf(sys))
 }
 
 // searchFlags returns the flags that say how to search a system.
@@ -43,20 +54,44 @@ func (l commandLines) line(name string, setting []string, kept []command.Flag, m
 	return l.call.Shell(name, slices.Concat(setting, l.call.Words(kept), more)...)
 }
 
+// ofSystem is line for the system that was searched.
+func (l commandLines) ofSystem(name string, kept []command.Flag, more ...string) string {
+	if !l.isExact {
+		return ""
+	}
+	return l.line(name, l.setting, kept, more...)
+}
+
 // explore returns the command that makes the same search again.
-func (l commandLines) explore() string { return l.line("explore", l.setting, searchFlags()) }
+func (l commandLines) explore() string {
+	if !l.isExact && l.call.IsSet("resume") {
+		return l.line("explore", []string{"--resume", l.call.String("resume")}, searchFlags())
+	}
+	return l.ofSystem("explore", searchFlags())
+}
 
 // list returns the command that lists the unhandled messages.
-func (l commandLines) list() string { return l.line("list", l.setting, flags.Bounds()) }
+func (l commandLines) list() string { return l.ofSystem("list", flags.Bounds()) }
 
 // withEffort returns the command that checks the same properties with an effort, in place of the limits on work.
 func (l commandLines) withEffort(amount int) string {
 	kept := command.Only(searchFlags(), append(resourceFlags(), "property", "aim", "seed", "reduce", "symmetry", "shift")...)
-	return l.line("explore", l.setting, kept, "--effort", strconv.Itoa(min(amount, flags.MostEffort)))
+	return l.ofSystem("explore", kept, "--effort", strconv.Itoa(min(amount, flags.MostEffort)))
 }
 
-// inSetting returns the command that searches another setting. Its flags also select the property.
+// inSetting returns the command that searches another setting. Its flags are those of
+// timeouts.Flags. Flags of the search can follow, which also select the property.
 func (l commandLines) inSetting(setting ...string) string {
+	made, err := systemOfFlags(l.call.Program, setting, append(searchFlags(), flags.From())...)
+	if err != nil {
+		return ""
+	}
+	ofMade := timeouts.Flags(&made)
+	isSame := len(ofMade) <= len(setting) && slices.Equal(ofMade, setting[:len(ofMade)])
+	hasStartsOfTest := isOfTest(l.call) && made.OtherStarts != nil // no flags tell whether they fit this size
+	if !isSame || hasStartsOfTest {
+		return ""
+	}
 	return l.line("explore", setting, command.Only(searchFlags(), append(resourceFlags(), "shift")...))
 }
 

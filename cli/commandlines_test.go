@@ -215,3 +215,42 @@ func TestGoRun(t *testing.T) {
 		}
 	}
 }
+
+// No flag takes away a fault that the algorithm allows, but a file can.
+func TestNoCommandStandsForASettingThatFlagsCannotMake(t *testing.T) {
+	t.Chdir(t.TempDir())
+	mark2, err := model.FindAlgorithm(algos.All(), "mark2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	lossy := *mark2
+	lossy.Make = func(c model.Config) model.System {
+		sys := mark2.Make(c)
+		sys.Lossy = true
+		return sys
+	}
+	runLine(t, algos.All(), "caulk explore mark2 --wipe 3 --json report.json")
+	runLine(t, algos.All(), "caulk explore mark2 --wipe 3 --max-states 5 --checkpoint saved")
+	for _, c := range []struct{ line, ifExact, otherwise string }{
+		{"caulk test report.json --expr all --package found", "//\tcaulk explore --algo mark2 ", "//\tgo test -run '^Test"},
+		{"caulk replay report.json --html -", `"caulk explore --algo mark2 `, `"caulk replay report.json"`},
+		{"caulk explore --resume saved --html -", `"caulk explore --algo mark2 `, `"caulk explore --resume saved`},
+	} {
+		if out, errs, _ := runLine(t, []model.Algorithm{*mark2}, c.line); !strings.Contains(out, c.ifExact) {
+			t.Errorf("%s lacks %q: %s", c.line, c.ifExact, errs)
+		}
+		if out, errs, _ := runLine(t, []model.Algorithm{lossy}, c.line); strings.Contains(out, c.ifExact) || !strings.Contains(out, c.otherwise) {
+			t.Errorf("with a lossy algorithm, %s has %q, or lacks %q: %s", c.line, c.ifExact, c.otherwise, errs)
+		}
+	}
+	given, err := parseLine([]model.Algorithm{lossy}, "caulk explore mark2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	reliable := *given.sys
+	reliable.Lossy = false
+	lines := commandLinesOf(given.call, given.sys)
+	if line := lines.inSetting(lines.flagsOf(&reliable)...); line != "" {
+		t.Errorf("%s is suggested for a network without losses", line)
+	}
+}

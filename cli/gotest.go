@@ -204,9 +204,13 @@ func testOfPath(c *command.Call, sys *model.System, path trace.Path, file *gotes
 	for _, f := range o.Failures {
 		subject, reason = cmp.Or(subject, f.Property, f.Reason), cmp.Or(reason, f.String())
 	}
+	explore := ""
+	if hasFlags(c, sys) {
+		explore = c.Shell("explore", timeouts.Flags(sys)...)
+	}
 	setting := trace.SettingOf(sys)
 	file.Tests = []gotest.Test{{
-		Subject: subject, Reason: reason, Command: c.Shell("explore", timeouts.Flags(sys)...),
+		Subject: subject, Reason: reason, Command: explore,
 		Path: trace.Path{Setting: &setting, Property: path.Property, LoopFrom: path.LoopFrom, Steps: o.Steps()},
 	}}
 	return o, nil

@@ -71,7 +71,9 @@ func replayPictures(c *command.Call, sys *model.System, path trace.Path, r reche
 	contents, diagram := pathPictures(c, sys, shown.Path, told, r.String(), fails)
 	contents["html"] = func(w io.Writer) error {
 		report := &explorer.Report{Setting: trace.SettingOf(sys), Violation: shown, Diagram: diagram}
-		html, err := web.HTML(context.Background(), pageConfig(c, timeouts.Flags(sys)), sys, report, r.String(), text())
+		config := pageConfig(c, timeouts.Flags(sys))
+		config.Command = commandOfFile(c, c.Arg(), sys)
+		html, err := web.HTML(context.Background(), config, sys, report, r.String(), text())
 		if err == nil {
 			_, err = w.Write(html)
 		}

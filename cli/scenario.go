@@ -23,6 +23,13 @@ func (s scenarioSubject) ReadSystem(c *command.Call, base *trace.Setting) *model
 	return s.agentsSubject.ReadSystem(c, base)
 }
 
+// isOfTest reports whether a command runs in a case of package scenario. The setting of the case
+// then takes the place of the algorithm's, and does not follow --agents and --param.
+func isOfTest(c *command.Call) bool {
+	_, isScenario := c.Subject.(scenarioSubject)
+	return isScenario
+}
+
 // notWithEffort returns the flags that do not go with --effort.
 func notWithEffort() []string {
 	return []string{"search", "shard", "depth", "max-states", "keep-going", "checkpoint", "resume", "processes", "machines"}

@@ -87,7 +87,7 @@ func savedConfig(c *command.Call, name string) (web.Config, error) {
 	}
 	setting := timeouts.Flags(sys)
 	config := pageConfig(c, setting)
-	config.Path = &path
+	config.Path, config.Command = &path, commandOfFile(c, name, sys)
 	ofFlags := config.System
 	config.System = func(ctx context.Context, words []string) (model.System, error) {
 		if slices.Equal(words, setting) { // flags cannot say all that a file can, such as that no agent restarts
@@ -96,6 +96,14 @@ func savedConfig(c *command.Call, name string) (web.Config, error) {
 		return ofFlags(ctx, words)
 	}
 	return config, nil
+}
+
+// commandOfFile returns web.Config.Command for a system whose setting comes from the path in a file.
+func commandOfFile(c *command.Call, name string, sys *model.System) string {
+	if hasFlags(c, sys) {
+		return ""
+	}
+	return c.Shell("replay", append(c.Words(flags.System(), flags.Faults()), name)...)
 }
 
 // pageConfig configures a page that begins with the setting of some flags.
@@ -110,13 +118,13 @@ func pageConfig(c *command.Call, setting []string) web.Config {
 }
 
 // systemOfFlags makes the system that flags of explore describe. An error is one line, the
-// same as on the command line.
-func systemOfFlags(p command.Program, words []string) (model.System, error) {
+// same as on the command line. Besides those of the system and the faults, it accepts other flags.
+func systemOfFlags(p command.Program, words []string, other ...command.Flag) (model.System, error) {
 	if command.WantsHelp(words) {
 		return model.System{}, errors.New("write the flags of explore that select the system and the faults: see " + p.Shell("explore", "--help"))
 	}
 	c := &command.Call{Program: p}
-	if c.Check(c.Parse(&command.Command{Name: "explore", Flags: slices.Concat(flags.System(), flags.Faults())}, words)) {
+	if c.Check(c.Parse(&command.Command{Name: "explore", Flags: slices.Concat(flags.System(), flags.Faults(), other)}, words)) {
 		if sys := flags.ReadSystem(c, nil); c.Err() == nil {
 			return *sys, nil
 		}

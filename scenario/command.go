@@ -52,6 +52,12 @@ func algorithmOf(name string, sys model.System, maker *model.Algorithm) model.Al
 	if _, changed := smaller.New(&sys, maker, smaller.Sizes); maker != nil && changed == nil {
 		a := *maker
 		a.Name, a.Twins = name, nil
+		a.Make = func(c model.Config) model.System {
+			if isSizeOf(&sys, c, maker) {
+				return withSettingOf(sys, maker)
+			}
+			return maker.Make(c)
+		}
 		return a
 	}
 	a := model.Algorithm{Name: name, Make: func(model.Config) model.System { return sys }}
@@ -60,6 +66,28 @@ func algorithmOf(name string, sys model.System, maker *model.Algorithm) model.Al
 		a.Params = append(a.Params, model.Param{Name: param, Default: value, Min: value, Max: value})
 	}
 	return a
+}
+
+// isSizeOf reports whether a complete config is the one with which an algorithm has made a system.
+func isSizeOf(sys *model.System, c model.Config, maker *model.Algorithm) bool {
+	differs := func(p model.Param) bool {
+		value, isListed := sys.Params[p.Name]
+		if !isListed {
+			value = p.Default
+		}
+		return c.Params[p.Name] != value
+	}
+	hasSameAgents := c.Agents == 0 || c.Agents == len(sys.Agents)
+	return hasSameAgents && !slices.ContainsFunc(maker.Params, differs)
+}
+
+// withSettingOf returns a system with the setting that its algorithm has given it. The command
+// applies the setting of the test, and an effort repeats the difference in smaller settings. All
+// else stays as the test has left it, such as the symmetry and the bodies.
+func withSettingOf(sys model.System, maker *model.Algorithm) model.System {
+	made, _ := maker.System(model.Config{Agents: len(sys.Agents), Params: sys.Params}) // as smaller.New has done
+	_ = trace.SettingOf(&made).Apply(&sys)                                             // Algorithm.System checks it again
+	return sys
 }
 
 // nameOf returns the name under which the caulk command finds a test.
@@ -74,8 +102,26 @@ func shell(words ...string) string {
 	return line
 }
 
-// commands returns the lines that end the failure of a test with a name. Its report can be nil.
-func commands(name string, r *explorer.Report) string {
+// commands returns the lines that end the failure of a test. variant is as for runCommand, and the
+// report can be nil.
+//
+// Each command names the test, because nothing else is known to make its system. The test can have
+// changed any part of what an algorithm has made, and no program need have that algorithm.
+func commands(t testing.TB, variant string, r *explorer.Report) string {
+	return "To reproduce it:\n    " + goTest(t) + "\n" + drawing(nameOf(t)+variant, r)
+}
+
+// goTest returns a line that runs only a test.
+func goTest(t testing.TB) string {
+	words := []string{"go", "test", source.TestPackage()}
+	if tags := source.BuildTags(); tags != "" {
+		words = append(words, "-tags", tags)
+	}
+	return trace.CommandLine(append(words, "-run", source.Pattern(t.Name()))...)
+}
+
+// drawing returns the lines that say how to look at the system with a name.
+func drawing(name string, r *explorer.Report) string {
 	const install = "(after go install github.com/caulk-go/caulk/cmd/caulk@main)"
 	if r == nil || r.Violation == nil {
 		return fmt.Sprintf("To draw it, or to step through it in a browser %s:\n    %s\n    %s", install, shell("explore", name, "--svg", "states.svg"), shell("serve", name))

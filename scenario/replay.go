@@ -104,7 +104,7 @@ func judgePath(algorithms []model.Algorithm, path any, want Want) (replayEnding,
 	case want.Strict && r.Search != nil && r.Search.Verdict == explorer.Untested:
 		return replayFails, text + "\nThe test is strict, and fails because the search is untested."
 	case r.Verdict == trace.Diverged:
-		return replayIsUndecided, text + "\n" + advice(sys, explorer.Options{})
+		return replayIsUndecided, text + "\nTo search further, give scenario.Run a case with the setting of this path, and with Options.Effort."
 	case want.Strict && len(open) > 0:
 		const cure = "The test is strict, and fails on a caveat. If the system is meant to be so, add the argument"
 		return replayFails, fmt.Sprintf("%s\n%s\n    %s...", text, cure, caveats.InGo(open))

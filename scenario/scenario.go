@@ -189,17 +189,8 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 		}
 		return ""
 	}
-	text := printable.Lines(describe(report, &c.System) + failure + "\n" + advice(&c.System, c.Options))
-	return strings.TrimRight(text, "\n") + "\n" + commands(nameOf(t), report)
-}
-
-// advice explains how to reproduce the failure on the command line. It is empty for a system
-// without a name.
-func advice(s *model.System, o explorer.Options) string {
-	if s.Name == "" {
-		return ""
-	}
-	return "To reproduce it, with caulk or your own program that passes this algorithm to cli.Main:\n    " + Command(s, o)
+	text := printable.Lines(describe(report, &c.System) + failure)
+	return strings.TrimRight(text, "\n") + "\n" + commands(t, "", report)
 }
 
 // mismatch compares the report or error of a search with w, and returns a description of the
@@ -255,9 +246,14 @@ func (w Want) statesDetails() bool {
 	return !w.isEmpty()
 }
 
-// Command returns a shell command that runs the same search. It contains the complete setting, not
-// only what differs from the algorithm's defaults. The program caulk must know the algorithm;
-// otherwise, replace it by your own program that calls package cli.
+// Command returns a shell command that searches the algorithm s.Name, in the setting of s and with
+// the options. It contains the complete setting, not only what differs from the algorithm's
+// defaults. The program caulk must know the algorithm; otherwise, replace it by your own program
+// that calls package cli.
+//
+// That is the same search only if flags can turn the algorithm's system into s. They cannot replace
+// a property, an agent or other code, nor take away a fault that the algorithm allows. To search
+// the system of a test, give caulk explore the name of that test.
 func Command(s *model.System, o explorer.Options) string {
 	args := append([]string{"caulk", "explore"}, timeouts.Flags(s)...)
 	return trace.CommandLine(append(args, searchFlags(o)...)...)

@@ -161,13 +161,13 @@ func TestFailure(t *testing.T) {
             agent 1 → agent 2  Claim  (sent in move 1)
         The report differs from Want:
           verdict: violated, want holds
-        To reproduce it, with caulk or your own program that passes this algorithm to cli.Main:
-            caulk explore --algo election --agents 2 --network bag
+        To reproduce it:
+            go test github.com/caulk-go/caulk/scenario -run '^TestFailing$/^wrong$'
 `,
 		" 2  agent 1 → agent 2  Claim\n",
 		"the search returned an error: ",
 		"is not pure",
-		"    caulk explore --algo election --agents 2 --network bag --keep-going\n",
+		"    caulk explore github.com/caulk-go/caulk/scenario.TestFailing/election_--agents_2_--network_bag --svg states.svg\n",
 	} {
 		if !strings.Contains(said, want) {
 			t.Errorf("the output lacks %q:\n%s", want, said)

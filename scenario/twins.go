@@ -109,7 +109,7 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 	}
 	record(t, "broken-", nameOf(t)+brokenVariant, &pair.Broken.System, r.Broken, failure)
 	if failure != "" {
-		return describe(r.Broken, &pair.Broken.System) + failure + "\n" + commands(nameOf(t)+brokenVariant, r.Broken)
+		return describe(r.Broken, &pair.Broken.System) + failure + "\n" + commands(t, brokenVariant, r.Broken)
 	}
 	var proved []explorer.PropertyReport
 	if r.Proof != nil {
@@ -127,7 +127,7 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 	failure = cmp.Or(failure, want.checkCaveats(r.Fixed, nil, pair.Fixed.System.AllProperties(), "Twins"))
 	record(t, "", nameOf(t), &pair.Fixed.System, r.Fixed, failure, wording.Twins(r))
 	if failure != "" {
-		return wording.Twins(r) + "\nThe fixed twin: " + describe(r.Fixed, &pair.Fixed.System) + failure + "\n" + commands(nameOf(t), r.Fixed)
+		return wording.Twins(r) + "\nThe fixed twin: " + describe(r.Fixed, &pair.Fixed.System) + failure + "\n" + commands(t, "", r.Fixed)
 	}
 	if testing.Verbose() {
 		t.Log("The broken twin: " + printable.Lines(describe(r.Broken, &pair.Broken.System)))

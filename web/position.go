@@ -51,6 +51,7 @@ type position struct {
 	needsBody     []bool        // for each move of the path: another possible move had the same label
 	at            stepper.State // zero if the last handler panicked
 	run           *run
+	flags         string // of its request
 }
 
 // system returns the system with all its start states.
@@ -96,7 +97,7 @@ func (s *server) locate(ctx context.Context, q pathRequest) (*position, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &position{sys: sys.At(q.Start), all: sys, run: q.Run}
+	p := &position{sys: sys.At(q.Start), all: sys, run: q.Run, flags: q.Flags}
 	if p.Stepper, err = stepper.New(&p.sys, handlerTime); err != nil {
 		return nil, err
 	}

@@ -90,7 +90,7 @@ func (s *server) stateOf(p *position) (*stateAnswer, error) {
 	told := walk.OfReplay(&p.sys, replay, p.loopFrom())
 	a := &stateAnswer{
 		Title:   strings.TrimSpace(fmt.Sprintf("%s, %d agents, on a %s", p.sys.Name, len(p.sys.Agents), p.sys.Network)),
-		Command: s.explore(&p.sys),
+		Command: s.commandOf(p.flags, &p.sys),
 		Begins:  p.Stepper.Label(p.Start),
 		Moves:   p.moves(choices),
 		Path:    []moveAnswer{},

@@ -56,13 +56,22 @@ type Config struct {
 	// Path is a path in the setting of Flags, at whose end the page opens. It can be nil.
 	Path *trace.Path
 
-	// Command is the command line that has made the report of HTML. If it is empty, the page shows one that explores the setting.
+	// Command is the command line that has made the report of HTML, or one that Handler shows as long
+	// as the setting is that of Flags. If it is empty, the page shows one that explores the setting.
 	Command string
 }
 
 // explore returns the command that explores a system.
 func (c Config) explore(sys *model.System) string {
 	return c.Name + " explore " + trace.CommandLine(timeouts.Flags(sys)...)
+}
+
+// commandOf returns the command that the page shows for the system of some flags.
+func (c Config) commandOf(flags string, sys *model.System) string {
+	if c.Command != "" && flags == c.Flags {
+		return c.Command
+	}
+	return c.explore(sys)
 }
 
 // ErrNoExpr means that a test needs an expression for the algorithms. The page then asks for one.

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"path/filepath"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
@@ -126,6 +127,7 @@ func baseSystem(c *command.Call, name string, base trace.Setting, overriding []s
 	budgets, timersLast, slowRestarts := map[model.Budget]int{}, sys.TimersLast, sys.SlowRestarts
 	maps.Copy(budgets, sys.Budgets)
 	if base.Algo != "" {
+		base = withoutReplaced(c, base, &sys)
 		if err := base.Apply(&sys); err != nil {
 			return sys, fmt.Errorf("%s: %w", algorithm.Name, err)
 		}
@@ -136,6 +138,22 @@ func baseSystem(c *command.Call, name string, base trace.Setting, overriding []s
 		sys.Budgets, sys.TimersLast, sys.SlowRestarts = budgets, timersLast, slowRestarts
 	}
 	return sys, nil
+}
+
+// withoutReplaced returns a setting without the agents that a smaller system lacks, in the lists that
+// flags will replace anyway.
+func withoutReplaced(c *command.Call, base trace.Setting, sys *model.System) trace.Setting {
+	if len(sys.Agents) >= base.Agents {
+		return base
+	}
+	present := func(flag string, ids []model.ID) []model.ID {
+		return slices.DeleteFunc(slices.Clone(ids), func(id model.ID) bool { return c.IsSet(flag) && sys.Has(id) != nil })
+	}
+	base.Wipe, base.Restart, base.Crash = present("wipe", base.Wipe), present("restart", base.Restart), present("crash", base.Crash)
+	if c.IsSet("start") {
+		base.Starts, base.OtherStarts = sys.Starts, nil
+	}
+	return base
 }
 
 func config(c *command.Call, base trace.Setting, algorithm *model.Algorithm, overriding ...string) model.Config {

@@ -30,7 +30,7 @@ type File struct {
 type Test struct {
 	Subject string     // the violated property, used for the name of the function: "consistent"
 	Reason  string     // the violation, in a sentence
-	Command string     // shows the violation
+	Command string     // shows the violation; empty: only the test itself does
 	Path    trace.Path // must have a setting
 }
 
@@ -67,6 +67,10 @@ func (t *Test) write(b *bytes.Buffer, name, algorithms string) error {
 	if err := trace.Write(&path, t.Path); err != nil {
 		return err
 	}
+	command := "go test -run " + trace.CommandLine("^"+name+"$")
+	if t.Command != "" {
+		command = t.Command
+	}
 	_, err := fmt.Fprintf(b, `
 // %s fails as long as its moves lead %s to an error.
 // When caulk wrote the test, the error was:
@@ -81,7 +85,7 @@ func (t *Test) write(b *bytes.Buffer, name, algorithms string) error {
 func %[1]s(t *testing.T) {
 	scenario.ReplayStrict(t, %[5]s, %[6]s)
 }
-`, name, comment(t.Path.Setting.Algo), comment(t.Reason), comment(t.Command), algorithms,
+`, name, comment(t.Path.Setting.Algo), comment(t.Reason), comment(command), algorithms,
 		"`\n"+inRawString(path.String())+"`")
 	return err
 }

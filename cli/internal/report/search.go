@@ -105,7 +105,7 @@ func writeNotes(p *terminal.Page, r *explorer.Report, result wording.Result, lis
 		p.Wrap(note, 0)
 	}
 	if r.Halted > 0 && (r.Unhandled == nil || len(*r.Unhandled) > 0) {
-		p.Line("\n%s: %s", wording.Unhandled(r), listing)
+		p.Line("\n%s", strings.TrimSuffix(wording.Unhandled(r)+": "+listing, ": "))
 	}
 }
 

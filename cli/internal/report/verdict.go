@@ -12,7 +12,7 @@ import (
 	"github.com/caulk-go/caulk/internal/show/wording"
 )
 
-// Commands contains the command lines that a report can refer to.
+// Commands contains the command lines that a report can refer to. Each is empty if no flags make its system.
 type Commands struct {
 	List    string                       // lists the unhandled messages
 	Next    string                       // searches with an effort, or with more; empty if that makes no sense

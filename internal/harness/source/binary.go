@@ -1,6 +1,7 @@
 package source
 
 import (
+	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -13,6 +14,15 @@ func TestPackage() string {
 		return "."
 	}
 	return strings.TrimSuffix(info.Path, ".test")
+}
+
+// Pattern returns the value of -run that selects only the test with a name.
+func Pattern(test string) string {
+	parts := strings.Split(test, "/")
+	for i, part := range parts {
+		parts[i] = "^" + regexp.QuoteMeta(part) + "$"
+	}
+	return strings.Join(parts, "/")
 }
 
 // BuildTags returns the user's build tags, without the one that the caulk command adds.

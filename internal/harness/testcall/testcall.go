@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"os"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -101,13 +100,7 @@ func ParsePath[P any](c Call, value string, parse func(word string) (P, bool)) (
 }
 
 // Pattern returns the value of -run that selects only the test of the call.
-func (c Call) Pattern() string {
-	parts := strings.Split(c.Name(), "/")
-	for i, part := range parts {
-		parts[i] = "^" + regexp.QuoteMeta(part) + "$"
-	}
-	return strings.Join(parts, "/")
-}
+func (c Call) Pattern() string { return source.Pattern(c.Name()) }
 
 // Command returns the command that runs only the path with a word.
 func (c Call) Command(word string) string {

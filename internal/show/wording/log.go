@@ -13,16 +13,9 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// OfTest returns a report in the words of a test.
-func OfTest(r *explorer.Report) Result {
-	reader := Reader{Reader: knob.Test}
-	if r.Algo != "" {
-		reader.Explore = func(flags ...string) string {
-			return trace.CommandLine(append([]string{"caulk", "explore"}, flags...)...)
-		}
-	}
-	return Of(r, reader)
-}
+// OfTest returns a report in the words of a test. They suggest no command for another setting,
+// because the name of its algorithm need not stand for the system of the test.
+func OfTest(r *explorer.Report) Result { return Of(r, Reader{Reader: knob.Test}) }
 
 // TestLog returns the lines that a test shows of a report, with the path to its violation or its stalls. It is empty without a report.
 func TestLog(r *explorer.Report, sys *model.System) string {
