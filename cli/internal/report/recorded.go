@@ -143,8 +143,10 @@ func (r *Recorded) describeOther(text []byte, file *recordedFile, violation *rec
 		}
 		outcome = wording.Twins(&twins)
 		if twins.Fixed != nil {
-			r.Grounds, r.Fails = words(twins.Fixed).Summary(), twins.Fixed.Verdict == explorer.Violated
-			r.Grounds[0] = "The fixed twin: " + r.Grounds[0]
+			fixed := words(twins.Fixed)
+			title := printable.Line("the fixed twin in the whole setting: " + string(twins.Fixed.Verdict))
+			r.Grounds = slices.Concat([]string{title}, fixed.Premises, fixed.Open, fixed.Caveats)
+			r.Fails = twins.Fixed.Verdict == explorer.Violated
 		}
 	default:
 		outcome = cmp.Or(file.Verdict, r.Verdict)
