@@ -82,7 +82,7 @@ func (r *Reports) Exceed(b model.Budget, what, flags string) {
 	if r.Has(faultOf(b)) {
 		return
 	}
-	search := flags + " in a search"
+	search := flags
 	switch {
 	case r.Explore != "":
 		search = r.Explore + " " + flags

@@ -43,7 +43,7 @@ func (quiet) Fresh(model.ID, []model.ID, int) (int, []model.Message[int]) { retu
 func (quiet) Receive(s int, _ model.Message[int]) (int, []model.Message[int]) { return s, nil }
 
 func TestOnlyAnUnchangedSystemIsNamedByItsAlgorithm(t *testing.T) {
-	const withoutName = "check it with --lossy in a search"
+	const withoutName = "check it with --lossy"
 	a := model.Algorithm{Name: "quiet", Make: func(model.Config) model.System { return model.System{Agents: []model.Node{model.Of(quiet{})}} }}
 	holds := model.Always("holds", func(model.View) error { return nil })
 	for _, c := range []struct {
