@@ -17,8 +17,8 @@ import (
 
 // checkRollout adds the caveats, assumptions and notes of a rolling upgrade.
 func (j *judge) checkRollout() {
-	agent, isRolling := j.sys.Agents[0].Versions().(version.Agent)
-	if !isRolling {
+	first := slices.IndexFunc(j.sys.Agents, func(n model.Node) bool { return n.Versions() != nil })
+	if first < 0 {
 		return
 	}
 	j.checkUpgrades()
@@ -30,7 +30,7 @@ func (j *judge) checkRollout() {
 			j.Assumptions = append(j.Assumptions, remark.Text)
 		}
 	}
-	j.noteOlderProperties(agent.DroppedProperties())
+	j.noteOlderProperties(j.sys.Agents[first].Versions().(version.Agent).DroppedProperties())
 	if j.found.IsComplete || j.IsByProof { // only then does "never" follow from the evidence
 		j.noteRollbacks()
 		j.noteOlderDeeds()
