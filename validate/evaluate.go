@@ -19,17 +19,7 @@ const notJudged = "not judged"
 type transition struct {
 	*record
 	before, after views
-	isChange      bool     // it changes a state or the observer
-	ended         *silence // the silence that it ends, as a restart or a wipe; nil if there is none
-	isUndone      bool     // the expiries of that silence have made writes, which the step disproves
-}
-
-// restart returns the step as the restarted world has it, if it is earlier there; otherwise nil.
-func (t transition) restart() *earlyRestart {
-	if t.ended == nil {
-		return nil
-	}
-	return t.ended.restart
+	isChange      bool // it changes a state or the observer
 }
 
 // answer is the result of one evaluation.
@@ -37,7 +27,7 @@ type answer struct {
 	applies      bool
 	failure, err error
 	unknown      string // why it is not judged; empty if it is
-	weakness            // of what it has read
+	guess        string // the first in what it has read; see world
 }
 
 // decides reports whether the answer makes its property violated, or reached.
@@ -81,7 +71,7 @@ func (c *propertyChecker) evaluate(t transition) {
 // judge evaluates a property by the rule in silence.go. q is its result so far.
 func (c *propertyChecker) judge(p model.Property, q *Property, t transition) answer {
 	traced := c.answer(p, t.before.traced, t.after.traced)
-	if t.after.alive == nil || traced.unknown != "" {
+	if t.after.lapsed == nil || traced.unknown != "" {
 		return traced
 	}
 	if !traced.decides(p) {
@@ -90,61 +80,30 @@ func (c *propertyChecker) judge(p model.Property, q *Property, t transition) ans
 		}
 		return traced
 	}
-	isConfirmed, reason := c.confirm(p, t)
-	switch {
-	case !isConfirmed:
-		c.excused[p.Name] = true
+	lapsed := c.answer(p, t.before.lapsed, t.after.lapsed)
+	if !lapsed.decides(p) && !c.isDecidedByRestart(p, t) {
 		c.hasExcused = true
-		return answer{applies: traced.applies && p.Kind != model.KindSometimes, unknown: reason}
-	case t.after.crashed != nil && !c.answer(p, t.before.crashed, t.after.crashed).decides(p):
+		unknown := cmp.Or(lapsed.unknown, lapsed.guess, c.whyAliveDiffers(p, t))
+		return answer{applies: traced.applies && p.Kind != model.KindSometimes, unknown: unknown}
+	}
+	if t.after.crashed != nil && !c.answer(p, t.before.crashed, t.after.crashed).decides(p) {
 		id, _ := c.firstMaybeAlive()
 		traced.unknown = whenDead(id)
 	}
 	return traced
 }
 
-// confirm reports whether an explanation also decides a property that the traced world decides. If
-// none does, reason says why the property is not judged, and is empty if both show that it holds.
-func (c *propertyChecker) confirm(p model.Property, t transition) (isConfirmed bool, reason string) {
-	isOfRestart := p.Kind == model.KindStep && t.ended != nil
-	// Unless a lease that has ended has already made the property fail, the restart is the cause.
-	isCausedByRestart := isOfRestart && !c.excused[p.Name]
-
-	before, after := t.before.restarted, t.after.restarted
-	if isOfRestart && t.restart() != nil {
-		before, after = t.restart().before, t.restart().after
-	}
-	answers := []answer{c.answer(p, before, after)}
-	switch isModelStep := !isOfRestart || !t.isUndone; {
-	case isModelStep:
-		answers = append(answers, c.answer(p, t.before.alive, t.after.alive))
-	case isCausedByRestart:
-		// The failure can need what others have done during the silence, which the early restart
-		// lacks.
-		answers = append(answers, c.answer(p, t.before.alive, t.after.alive))
-		reason = t.ended.cause()
-	}
-	for _, a := range answers {
-		isTrusted := a.doubt == "" || isCausedByRestart
-		switch {
-		case a.unknown != "" || !a.decides(p):
-			reason = cmp.Or(reason, a.unknown, a.guess)
-		case isTrusted:
-			return true, ""
-		default:
-			reason = cmp.Or(reason, a.doubt)
-		}
-	}
-	return false, reason
+// isDecidedByRestart reports whether a step ends a silence, and decides a property in the world of
+// endSilence.
+func (c *propertyChecker) isDecidedByRestart(p model.Property, t transition) bool {
+	return t.after.ofRestart != nil && c.answer(p, t.before.ofRestart, t.after.ofRestart).decides(p)
 }
 
-// whyAliveDiffers returns why a property that the traced world does not decide is not judged: a
-// node whose trace just ends may have gone on, and decided it. The result is empty if there is no
-// reason.
+// whyAliveDiffers returns why a property is not judged although nothing has decided it: a node whose
+// trace just ends may have gone on, and decided it. The result is empty if there is no reason.
 func (c *propertyChecker) whyAliveDiffers(p model.Property, t transition) string {
-	id, ok := c.firstMaybeAlive()
-	isOfUndoneWrites := p.Kind == model.KindStep && t.isUndone
-	if !ok || isOfUndoneWrites {
+	id, exists := c.firstMaybeAlive()
+	if !exists {
 		return ""
 	}
 	return c.answer(p, t.before.alive, t.after.alive).whyOpen(p, id)
@@ -161,7 +120,7 @@ func (a answer) whyOpen(p model.Property, silent model.ID) string {
 // firstMaybeAlive returns the first silent node whose trace just ends.
 func (c *propertyChecker) firstMaybeAlive() (id model.ID, ok bool) {
 	for _, id := range slices.Sorted(maps.Keys(c.silent)) {
-		if c.silent[id].mayBeAlive() {
+		if c.silent[id].mayBeAlive {
 			return id, true
 		}
 	}
@@ -181,11 +140,11 @@ func (c *propertyChecker) judgeExpiry(id model.ID, before, after model.View) {
 }
 
 func (c *propertyChecker) answer(p model.Property, before, after model.View) (a answer) {
-	c.unknown, c.weakness = "", weakness{}
+	c.unknown, c.guess = "", ""
 	a.applies, a.failure, a.err = c.prober.Evaluate(p.Name, before, after, func(before, after model.View) (bool, error, error) {
 		return stepper.Evaluate(p, before, after, machine.Limit)
 	})
-	a.unknown, a.weakness = c.unknown, c.weakness
+	a.unknown, a.guess = c.unknown, c.guess
 	return a
 }
 

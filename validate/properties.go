@@ -24,13 +24,10 @@ type propertyChecker struct {
 	result  *Report // receives the results
 	misuse  error   // of package model by a property; then there is no verdict
 
-	traced           *world
-	alive, restarted *world // nil until a node has been silent: see silence.go
-	silent           map[model.ID]*silence
-
-	// A failure is excused if only the traced world has it.
-	excused    map[string]bool // by property; only those since the last time without a silent node
-	hasExcused bool            // at any time, also a failure of the observer
+	traced        *world
+	lapsed, alive *world // nil until a node has been silent: see silence.go
+	silent        map[model.ID]*silence
+	hasExcused    bool // a property or the observer has failed only because of a lease that had ended
 
 	bytes  [][]byte // the traced states, encoded
 	labels string   // of the agents, in the current state
@@ -40,9 +37,9 @@ type propertyChecker struct {
 	steps  []trace.Step // the moves since all agents began
 	noPath string       // why they are not a path of the model; empty if they are
 
-	weakness      weakness // of what the present evaluation has read
-	unknown       string   // why the traces do not show what it has read; empty if they do
-	unknownMemory string   // why they do not show the observer's memory; empty if they do
+	guess         string // the first in what the present evaluation has read
+	unknown       string // why the traces do not show what it has read; empty if they do
+	unknownMemory string // why they do not show the observer's memory; empty if they do
 }
 
 func newPropertyChecker(m *machine.Machine, n *network, r *Report) *propertyChecker {
@@ -53,8 +50,8 @@ func newPropertyChecker(m *machine.Machine, n *network, r *Report) *propertyChec
 	agents := len(m.Sys.Agents)
 	return &propertyChecker{
 		Machine: m, prober: m.Prober(), network: n, result: r,
-		traced: &world{states: make([]any, agents), weaknesses: make([]weakness, agents)},
-		silent: map[model.ID]*silence{}, excused: map[string]bool{}, bytes: make([][]byte, agents),
+		traced: &world{states: make([]any, agents), guesses: make([]string, agents)},
+		silent: map[model.ID]*silence{}, bytes: make([][]byte, agents),
 	}
 }
 
@@ -80,19 +77,22 @@ func (c *propertyChecker) step(r *record, after []byte, choice string) {
 	}
 	t := transition{record: r, isChange: !bytes.Equal(c.bytes[r.Agent-1], after) || c.isObserved(r.Agent)}
 	t.before = c.views(c.network.clock - 1)
-	t.ended = c.endSilence(r.Agent)
-	t.isUndone = t.ended != nil && t.ended.isWrite(t.ended.state)
+	ofRestart := c.endSilence(r.Agent)
+	if ofRestart != nil {
+		t.before.ofRestart = c.view(ofRestart, c.network.clock-1, nil)
+	}
 	old, move := c.traced.states[r.Agent-1], c.move(r, choice)
 	c.setState(r.Agent, after)
 	c.record(r, move)
-	c.applyStep(t, model.Event{Move: move, Agent: r.Agent, Before: old, After: c.traced.states[r.Agent-1]})
-	if c.result.NotJudged == "" && c.result.Violation == nil {
-		t.after = c.views(c.network.clock)
-		c.evaluate(t)
+	c.applyStep(r, model.Event{Move: move, Agent: r.Agent, Before: old, After: c.traced.states[r.Agent-1]}, ofRestart)
+	if c.result.NotJudged != "" || c.result.Violation != nil {
+		return
 	}
-	if len(c.silent) == 0 {
-		clear(c.excused)
+	t.after = c.views(c.network.clock)
+	if ofRestart != nil {
+		t.after.ofRestart = c.view(ofRestart, c.network.clock, nil)
 	}
+	c.evaluate(t)
 }
 
 func (c *propertyChecker) setState(id model.ID, state []byte) {
@@ -133,8 +133,7 @@ func (c *propertyChecker) begin() {
 				}
 			}
 			e := model.Event{Move: model.Move{Kind: model.Beginning, From: id, To: id}, Agent: id, After: c.traced.states[id-1]}
-			c.observe(c.traced, e, sent)
-			c.checkObserver(last, c.traced.failure)
+			c.checkObserver(last, c.observe(c.traced, e, sent))
 		}
 	}
 	c.setLabels(last)

@@ -17,41 +17,26 @@ import (
 // ended. So the checker follows three worlds:
 //
 //   - The traced world has only the steps in the traces.
-//   - In the alive world, a silent node makes each expiry. Its messages are delayed, and after a
-//     clean stop there are none.
-//   - In the restarted world, it restarts in place of its first expiry: see restart.go.
+//   - In the lapsed world, silent nodes also lose their leases when these are due: see lapse.go. They
+//     store nothing new, and no message of theirs is in flight.
+//   - The alive world is the same, except for the nodes whose traces just end. Such a file may be
+//     truncated, so the node makes each whole expiry there, and its messages are delayed.
 //
-// The last two are the ways in which the model explains a silence. The rule is that a property is
-// violated if it fails in the traced world, and in at least one explanation. Likewise, a Sometimes
-// is reached.
-//
-// An invented step cannot cause a violation, because the traced world has none. A lease that has
-// ended cannot cause one, because a proved property holds in both explanations, unless it relies on
-// a message that a node which is down has really not sent. And an expiry cannot hide one, unless a
-// restart would remove it too: the restarted world has the disk that the traces show, and no expiry
-// except that of a lease on disk. What both remove is, for all that validate can tell, a lease.
-//
-// If a trace just ends, its file may be truncated and the node alive. A property that fails only in
-// the alive world is then not judged. After a clean stop, or before a traced restart, the node was
-// down, so such a failure means nothing.
+// A property is violated if it fails in the traced world and in the lapsed world. So no invented
+// step causes a violation, and only the end of a lease excuses one. A property that fails only in
+// the alive world is not judged. The same goes for a Sometimes that is reached.
 
 // silence is the time in which a node has countdowns that are due, and makes no step.
 type silence struct {
-	outage
-	last           *record // its last durable step
-	durable, state []byte  // before and after the expiries, in the types of its own machine
-	expiries       int
-	messages       int // that were invented for it
-
-	restart     *earlyRestart // nil if it cannot restart
-	isRestarted bool          // the restarted world has made that step; otherwise it makes the expiries
+	lapse
+	mayBeAlive bool // its trace just ends: it has not stopped cleanly, and does not come back
+	hasTick    bool // its trace says how long a tick lasts
+	expiries   int
+	messages   int // that were invented for it
 
 	end    int64 // when the last countdown is due that ran after the last step
 	isOver bool  // that time has passed, so no lease of the traces counts any more
 }
-
-// mayBeAlive reports whether the node can have made steps that its trace lacks.
-func (s *silence) mayBeAlive() bool { return !s.isStopped && s.next == nil }
 
 // After so many expiries of a silent node, its countdowns are not started again. The second limit
 // is for traces without the length of a tick, in which all expiries are due at once.
@@ -62,148 +47,167 @@ const (
 
 // silenceOf returns the silence of an agent, which it begins if necessary.
 func (c *propertyChecker) silenceOf(cur *cursor) *silence {
-	if c.alive == nil {
-		c.alive, c.restarted = c.traced.clone(), c.traced.clone()
+	if c.lapsed == nil {
+		c.lapsed, c.alive = c.traced.clone(), c.traced.clone()
 	}
 	id := cur.last.Agent
 	if c.silent[id] == nil {
-		s := &silence{outage: cur.outage(), last: cur.last, durable: cur.after, state: cur.after}
-		s.end = slices.MaxFunc(cur.countdowns, byDue).due
-		c.silent[id] = s
-		c.restartEarly(s, cur.countdowns)
+		c.silent[id] = &silence{
+			lapse: newLapse(cur.last, cur.after), mayBeAlive: !cur.isKnownToEnd(), hasTick: cur.last.tick > 0,
+			end: slices.MaxFunc(cur.countdowns, byDue).due,
+		}
 	}
 	return c.silent[id]
 }
 
-// expire invents an expiry, and returns what it does to the countdowns of its node.
-func (c *propertyChecker) expire(s *silence, action string) model.Timing {
-	id := s.last.Agent
-	step, err := c.invent(s, s.last.machine, s.expiry(action), s.state)
-	if err != nil {
-		reason := fmt.Sprintf("%s, and its expiry %q cannot be repeated: %s", s.cause(), action, firstLine(err))
-		for _, w := range c.worldsOfExpiries(s) {
-			c.weaken(w, id, weakness{guess: reason, doubt: reason})
+// isKnownToEnd reports whether the incarnation of the agent's last durable step has stopped
+// cleanly, or the traces have a durable step of the next one.
+func (c *cursor) isKnownToEnd() (isStopped bool) {
+	for _, s := range c.segments {
+		switch {
+		case s.head.Incarnation < c.last.Incarnation:
+		case s.head.Incarnation == c.last.Incarnation:
+			isStopped = s.stopped
+		case s.missing:
+			return isStopped
+		case s.durable > 0 && s.step(1) != nil:
+			return true
 		}
-		return model.Timing{Stopped: math.MaxUint16}
 	}
-	s.state = step.After
-	s.expiries++
-	limit := mostExpiries
-	if s.last.tick == 0 {
-		limit = mostExpiriesAtOnce
-		step.guess = s.cause() + ", and its trace does not say how long a tick lasts"
-	}
-	if s.expiries > limit {
-		step.Timing = model.Timing{Stopped: step.Timing.Stopped | step.Timing.Started}
-		step.guess = cmp.Or(step.guess, fmt.Sprintf("%s, and it is silent for more than %d expiries", s.cause(), limit))
-	}
-	if s.isStopped {
-		step.Sent = nil
-	}
-	before := c.view(c.alive, c.network.clock-1, nil)
-	for _, w := range c.worldsOfExpiries(s) {
-		c.applyInvented(w, s, step)
-	}
-	if s.mayBeAlive() {
-		c.judgeExpiry(id, before, c.view(c.alive, c.network.clock-1, nil))
-	}
-	return step.Timing
+	return isStopped
 }
 
-func (s *silence) expiry(action string) tracelog.Step {
-	return tracelog.Step{Point: s.last.Point, Move: tracelog.Act, Action: action}
-}
-
-func (c *propertyChecker) worldsOfExpiries(s *silence) []*world {
-	if s.isRestarted {
-		return []*world{c.alive}
-	}
-	return []*world{c.alive, c.restarted}
-}
-
-// invention is a step that the traces do not have, or not at this time.
+// invention is an expiry that no trace has.
 type invention struct {
 	machine.Outcome
-	weakness
-	move  model.Move
-	state any // after it, as properties read it
+	guess   string // why the node could have done something else; empty if it could not
+	isWhole bool   // the lapsed state has all its changes
 }
 
-// invent calls the handler of a step. If that makes choices which the step lacks, it takes the
-// first alternatives.
-func (c *propertyChecker) invent(s *silence, m *machine.Machine, step tracelog.Step, before []byte) (invention, error) {
-	var made invention
-	id := step.Agent
-	o, err := m.Execute(&step, before)
-	if len(o.Chosen.Indexes) > len(step.Choices) {
-		step.Choices, made.guess = o.Chosen.Indexes, s.cause()
-		o, err = m.Execute(&step, before)
+// invent makes an expiry in the states of a silence.
+func (s *silence) invent(step tracelog.Step) (made invention) {
+	var hasChosen bool
+	var err error
+	made.Outcome, hasChosen, err = s.execute(step, s.alive)
+	if err == nil {
+		made.isWhole, err = s.follow(made.After, s.recurs(step.Action, made.Timing))
 	}
+	if err != nil { // whatever the node has in memory can be a lease
+		s.alive = s.restarted(s.traced)
+		s.lapsed = s.alive
+		guess := fmt.Sprintf("%s, and its expiry %q cannot be repeated: %s", s.cause(), step.Action, firstLine(err))
+		return invention{Outcome: machine.Outcome{Timing: model.Timing{Stopped: math.MaxUint16}}, guess: guess}
+	}
+	if hasChosen {
+		made.guess = s.cause()
+	}
+	limit := mostExpiries
+	if !s.hasTick {
+		limit = mostExpiriesAtOnce
+		made.guess = s.cause() + ", and its trace does not say how long a tick lasts"
+	}
+	s.expiries++
+	if s.expiries > limit {
+		made.Timing = model.Timing{Stopped: made.Timing.Stopped | made.Timing.Started}
+		made.guess = cmp.Or(made.guess, fmt.Sprintf("%s, and it is silent for more than %d expiries", s.cause(), limit))
+	}
+	return made
+}
+
+// expire invents an expiry, and returns what it does to the countdowns of its node.
+func (c *propertyChecker) expire(s *silence, action string) model.Timing {
+	step, move := s.expiry(action)
+	id, before, lapsed := step.Agent, c.view(c.alive, c.network.clock-1, nil), s.lapsed
+	made := s.invent(step)
+	worlds := []*world{c.lapsed}
+	if !s.mayBeAlive {
+		worlds = append(worlds, c.alive)
+	}
+	c.addGuess(c.lapsed, id, made.guess)
+	for _, w := range worlds {
+		switch {
+		case made.isWhole: // an observer can follow a lease by its messages
+			c.applyInvented(w, s, move, s.lapsed, made.Sent)
+		case !bytes.Equal(lapsed, s.lapsed):
+			c.applyInvented(w, s, move, s.lapsed, nil)
+		}
+	}
+	if s.mayBeAlive {
+		c.addGuess(c.alive, id, made.guess)
+		c.applyInvented(c.alive, s, move, s.alive, made.Sent)
+		c.delay(s, made.Sent)
+		c.judgeExpiry(id, before, c.view(c.alive, c.network.clock-1, nil))
+	}
+	return made.Timing
+}
+
+// adopt returns a state of a silence as properties read it.
+func (c *propertyChecker) adopt(s *silence, state []byte) (any, error) {
+	id := s.last.Agent
+	adopted, err := c.Adopt(id, state, s.m)
 	if err != nil {
-		return made, err
+		return nil, err
 	}
-	state, err := c.Adopt(id, o.After, m)
+	return c.States[id-1].MustDecode(string(adopted)), nil
+}
+
+// applyInvented gives a silent node a state in a world, and shows that step to the observer.
+func (c *propertyChecker) applyInvented(w *world, s *silence, move model.Move, state []byte, sent []tracelog.Sent) {
+	after, err := c.adopt(s, state)
 	if err != nil {
-		return made, err
+		c.addGuess(w, move.From, fmt.Sprintf("%s, and %v", s.cause(), err))
+		return
 	}
-	made.Outcome, made.move = o, c.move(&record{Step: step}, o.Chosen.Text)
-	made.state = c.States[id-1].MustDecode(string(state))
-	return made, nil
+	if c.apply(w, model.Event{Move: move, Agent: move.From, After: after}, sent) != nil {
+		w.memoryGuess = cmp.Or(w.memoryGuess, s.cause())
+	}
 }
 
 // mostDelayed limits the invented messages, because each reading of the network decodes them all.
 const mostDelayed = 1000
 
-// applyInvented makes a step of a silent node in an explanation. Its messages stay in flight.
-func (c *propertyChecker) applyInvented(w *world, s *silence, step invention) {
-	id := s.last.Agent
-	for _, m := range step.Sent {
+// delay adds the messages of an expiry to the network of the alive world.
+func (c *propertyChecker) delay(s *silence, sent []tracelog.Sent) {
+	w := c.alive
+	for _, m := range sent {
 		switch {
 		case m.To < 1 || int(m.To) > len(c.Sys.Agents): // it is for a client
 		case len(w.delayed) == mostDelayed:
 			w.networkGuess = s.cause()
 		default:
-			ref := tracelog.Ref{Point: s.last.Point, Index: s.messages}
+			ref := tracelog.Ref{Point: s.last, Index: s.messages}
 			w.delayed = append(w.delayed, &message{ref: ref, to: m.To, body: m.Body, sentAt: math.MaxInt})
 			s.messages++
 		}
 	}
-	c.weaken(w, id, step.weakness)
-	c.apply(w, model.Event{Move: step.move, Agent: id, After: step.state}, step.Sent)
 }
 
-// endSilence precedes a step of an agent, and returns the silence that the step ends, or nil.
-func (c *propertyChecker) endSilence(id model.ID) *silence {
+// endSilence precedes a step of an agent. It returns nil unless that is the restart or the wipe which
+// ends a silence. The lapsed state can have gained values in memory, which can hide what that step
+// forgets. So the step is also judged in the world that endSilence returns, which lacks these gains.
+func (c *propertyChecker) endSilence(id model.ID) *world {
 	s := c.silent[id]
 	if s == nil {
 		return nil
 	}
 	delete(c.silent, id)
-	isItsOwn := func(m *message) bool { return m.ref.Agent == id }
-	for _, w := range []*world{c.alive, c.restarted} {
-		w.delayed = slices.DeleteFunc(slices.Clone(w.delayed), isItsOwn) // views share the list
-		w.weaknesses[id-1] = weakness{}
-		if len(w.delayed) == 0 {
-			w.networkGuess = ""
+	c.lapsed.guesses[id-1], c.alive.guesses[id-1] = "", ""
+	w := c.lapsed.clone()
+	w.states[id-1] = c.traced.states[id-1]
+	if bare, err := s.bare(); err == nil {
+		if state, err := c.adopt(s, bare); err == nil {
+			w.states[id-1] = state
 		}
 	}
-	return s
-}
-
-// isWrite reports whether a restart would find another disk after a state than after the last step.
-func (s *silence) isWrite(state []byte) bool {
-	m, id := s.last.machine, s.last.Agent
-	if !m.Sys.Node(id).Persists() {
-		return false
+	if len(c.silent) == 0 && !c.hasExcused { // then no lease that has ended is known to show in it
+		w.memory, w.memoryGuess = c.traced.memory, ""
 	}
-	before, err := m.Kept(id, s.durable)
-	after, otherErr := m.Kept(id, state)
-	return cmp.Or(err, otherErr) != nil || !bytes.Equal(before, after)
+	return w
 }
 
 // cause begins the reason why a property is not judged because of the silence.
 func (s *silence) cause() string {
-	if s.mayBeAlive() {
+	if s.mayBeAlive {
 		return whenDead(s.last.Agent)
 	}
 	return fmt.Sprintf("it depends on a countdown that is due while agent %d is down", s.last.Agent)

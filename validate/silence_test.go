@@ -186,6 +186,15 @@ func TestExpiriesHideNoViolation(t *testing.T) {
 		}}})
 	})
 	vanishes := noting(func(before, after leasehold) bool { return before.Term == 1 && after.Term == 0 })
+	panics := model.Of(lodger{renter{ping: func(leasehold) (leasehold, coins) { panic("no ping") }}})
+	isAheadOfDisk := func(_, after model.View) bool { return second(after).Term > first(after).Term }
+	type loss struct{ IsTaken, IsLost bool }
+	losesLate := model.Observe(loss{}, func(l loss, e model.Event) loss {
+		before, _ := e.Before.(leasehold) // nil at the beginning
+		after := e.After.(leasehold)
+		return loss{l.IsTaken || e.Agent == 2 && after.Holds, l.IsLost || l.IsTaken && before.Term == 1 && after.Term == 0}
+	})
+	isLostLate := func(v model.View) bool { return model.ObserverOf[loss](v).IsLost }
 	cases := map[string]silenceCase{
 		"a restart forgets the term":       {agent: forgets, property: noStep(termFalls), then: restarts},
 		"the expiries would excuse that":   {agent: forgets, property: noStep(termVanishes), then: restarts},
@@ -208,7 +217,11 @@ func TestExpiriesHideNoViolation(t *testing.T) {
 		"an expiry chooses": {agent: chooses, property: never(isNoted), then: []string{"wait"}, observer: noting(func(_, after leasehold) bool {
 			return after.Wait.Running()
 		})},
-		"a message is missing": {agent: keeps, property: never(func(v model.View) bool { return second(v).Holds && len(v.InFlight()) == 0 })},
+		"a single campaign on disk":      {agent: model.Of(renter{ping: campaignOnce, persist: keepAll}), property: never(haveOneTerm)},
+		"a timer would flush":            {agent: model.Of(renter{ping: campaignOnce}), property: noStep(isAheadOfDisk), then: []string{"take"}},
+		"the observer needs later steps": {agent: forgets, property: never(isLostLate), observer: losesLate, then: restarts},
+		"another node's expiry panics":   {agent: panics, property: never(isInSecondTerm), then: []string{"take"}},
+		"a message is missing":           {agent: keeps, property: never(func(v model.View) bool { return second(v).Holds && len(v.InFlight()) == 0 })},
 	}
 	if longtest.Enabled() {
 		cases["a very long stop"] = silenceCase{agent: inMemory, property: never(isInSecondTerm), then: []string{"take"}, down: 2 * mostExpiries}
@@ -232,10 +245,10 @@ func TestALeaseEndsWhileItsNodeIsDown(t *testing.T) {
 		"a refinement":                  {agent: plain, property: oneAfterAnother, then: restarts, want: "holds"},
 		"a refinement, with writes":     {agent: model.Of(renter{ping: campaign}), pings: true, property: oneAfterAnother, then: restarts, want: "holds"},
 		"the restart ends it late":      {agent: plain, property: endsTooLate, then: restarts, want: "holds"},
-		"the same with writes":          {agent: model.Of(renter{ping: campaign}), pings: true, property: endsTooLate, then: restarts, want: notJudged},
+		"the same with writes":          {agent: model.Of(renter{ping: campaign}), pings: true, property: endsTooLate, then: restarts, want: "holds"},
 		"the node has no disk":          {agent: model.Of(lodger{}), property: never(bothHold), want: "holds"},
 		"the lease is on disk":          {agent: onDisk, property: never(bothHold), want: "holds"},
-		"only a restart would keep it":  {agent: flagOnDisk, noRestart: true, property: never(bothHold), want: notJudged},
+		"only its flag is on disk":      {agent: flagOnDisk, noRestart: true, property: never(bothHold), want: "holds"},
 		"no tick says whether it's due": {agent: plain, noTick: true, property: never(bothHold), want: notJudged},
 	})
 }
@@ -253,7 +266,7 @@ func TestANodeThatIsDownNeitherWritesNorSends(t *testing.T) {
 		"no write":                      {agent: agent, property: isAhead, want: "holds", afterKill: notJudged},
 		"no write before a restart":     {agent: agent, property: isAhead, then: restarts, want: "holds"},
 		"no message":                    {agent: agent, property: hasMessage, down: 2 * mostDelayed, want: "holds", afterKill: notJudged},
-		"no message excuses a failure":  {agent: model.Of(lodger{renter{ping: campaign}}), property: lacksMessage, want: "violated", afterKill: "holds"},
+		"no message excuses a failure":  {agent: model.Of(lodger{renter{ping: campaign}}), property: lacksMessage, want: "violated"},
 		"a killed node can be excluded": {agent: agent, property: conflictsAlive, want: "violated", afterKill: notJudged},
 	}
 	for name, c := range cases {
@@ -263,19 +276,16 @@ func TestANodeThatIsDownNeitherWritesNorSends(t *testing.T) {
 	checkSilences(t, cases)
 }
 
-// The observer of an explanation has seen a write undone. It must not confirm a later failure that
-// an ended lease causes.
-func TestAnUndoneWriteRaisesNoAlarm(t *testing.T) {
+// No observer may see an invented write, which the restart would undo. It would confirm a later
+// failure that an ended lease causes.
+func TestAnObserverSeesNoInventedWrite(t *testing.T) {
 	release := func(s leasehold) leasehold {
 		s.Holds = false
 		return s
 	}
-	for _, c := range []struct {
-		agent renter
-		want  string
-	}{{renter{ping: campaign}, "holds"}, {renter{ping: campaignOnce, persist: keepAll, restart: release}, notJudged}} {
+	for _, agent := range []renter{{ping: campaign}, {ping: campaignOnce, persist: keepAll, restart: release}} {
 		sys := &model.System{
-			Agents: slices.Repeat([]model.Node{model.Of(c.agent)}, 2), Restart: model.IDs(2),
+			Agents: slices.Repeat([]model.Node{model.Of(agent)}, 2), Restart: model.IDs(2),
 			Observer:   noting(func(before, after leasehold) bool { return after.Term < before.Term }),
 			Properties: []model.Property{never(func(v model.View) bool { return isNoted(v) || bothHold(v) })},
 		}
@@ -286,13 +296,12 @@ func TestAnUndoneWriteRaisesNoAlarm(t *testing.T) {
 		r.reincarnate(1, tracelog.Restart)
 		r.stop(2)
 		r.act(20, 1, "take")
-		if got := check(t, sys, r.write()).Properties[0].Verdict; got != c.want {
-			t.Errorf("the verdict is %q, want %q", got, c.want)
+		if got := check(t, sys, r.write()).Properties[0].Verdict; got != "holds" {
+			t.Errorf("the verdict is %q, want holds", got)
 		}
 	}
 }
 
-// The explanations are in doubt about agent 2, which is down and cannot restart.
 func TestARestartIsJudgedWhileAnotherNodeIsDown(t *testing.T) {
 	vanishes := func(before, after leasehold) bool { return before.Term == 1 && after.Term == 0 }
 	asserts := noting(func(before, after leasehold) bool {
@@ -331,4 +340,41 @@ func TestAKeptTermHoldsWhileAnotherTraceJustEnds(t *testing.T) {
 	if p := check(t, sys, r.write()).Properties[0]; p.Verdict != "holds" {
 		t.Errorf("the result is %+v", p)
 	}
+}
+
+// The role is in memory, and lasts until the next campaign. The lease is on disk, and counts down.
+func TestRecurringWorkEndsNoRoleButALeaseCanCountDown(t *testing.T) {
+	stepsDown := func(s leasehold) (leasehold, coins) {
+		s.Holds = false
+		return campaign(s)
+	}
+	countsDown := func(s leasehold) (leasehold, coins) {
+		s.Term--
+		return s, nil
+	}
+	leadOneTerm := never(func(v model.View) bool { return bothHold(v) && haveOneTerm(v) })
+	checkSilences(t, map[string]silenceCase{
+		"two leaders in a term": {agent: model.Of(tenured{renter{ping: stepsDown}}), pings: true, property: leadOneTerm, want: "violated"},
+		"a stored count":        {agent: model.Of(renter{ping: countsDown}), pings: true, property: never(haveOneTerm), want: "holds"},
+	})
+}
+
+// tenured is a renter whose lease ends nothing.
+type tenured struct{ renter }
+
+func (a tenured) Actions() []model.Action[leasehold, coin] {
+	actions := a.renter.Actions()
+	actions[5] = model.Expiry[leasehold, coin]("lease ends", 2, func(s *leasehold) *model.Countdown { return &s.Lease }, nil)
+	return actions
+}
+
+func TestAnObserverFollowsALeaseByItsMessages(t *testing.T) {
+	holders := model.Observe(0, func(n int, e model.Event) int {
+		if e.Move.Action == "take" {
+			n++
+		}
+		return n - len(e.Sent)
+	})
+	hasTwo := never(func(v model.View) bool { return model.ObserverOf[int](v) > 1 })
+	checkSilences(t, map[string]silenceCase{"it ends": {agent: model.Of(giver{}), observer: holders, property: hasTwo, want: "holds"}})
 }

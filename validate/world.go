@@ -16,104 +16,81 @@ import (
 type world struct {
 	states  []any      // by agent; nil before it begins, and for a stand-in
 	memory  any        // of the observer
-	failure error      // of the observer, which then sees no more events
 	delayed []*message // those of invented steps
 
-	weaknesses     []weakness // of the states, by agent
-	memoryWeakness weakness
-	networkGuess   string // why delayed is incomplete; empty if it is complete
-}
-
-// weakness says why a part of an explanation proves less than it should. A reason can be empty.
-type weakness struct {
-	guess string // why it cannot show that a property holds: the model has other explanations
-	doubt string // why it cannot confirm a failure: the model may not have this explanation
-}
-
-func (w *weakness) add(other weakness) {
-	w.guess, w.doubt = cmp.Or(w.guess, other.guess), cmp.Or(w.doubt, other.doubt)
+	// A guess says why a part of the world could also be otherwise. It is empty if the part is certain.
+	// A property that reads a guess can be violated, but is not known to hold.
+	guesses                   []string // by agent
+	memoryGuess, networkGuess string
 }
 
 func (w *world) clone() *world {
 	other := *w
-	other.states, other.weaknesses = slices.Clone(w.states), slices.Clone(w.weaknesses)
+	other.states, other.guesses = slices.Clone(w.states), slices.Clone(w.guesses)
 	other.delayed = slices.Clip(w.delayed)
 	return &other
 }
 
-// weaken adds a weakness to the state of an agent, and to the observer if that sees the agent.
-func (c *propertyChecker) weaken(w *world, id model.ID, by weakness) {
-	w.weaknesses[id-1].add(by)
+// addGuess adds a guess, which can be empty, to the state of an agent, and to the observer if that
+// sees the agent.
+func (c *propertyChecker) addGuess(w *world, id model.ID, guess string) {
+	w.guesses[id-1] = cmp.Or(w.guesses[id-1], guess)
 	if c.isObserved(id) {
-		w.memoryWeakness.add(by)
+		w.memoryGuess = cmp.Or(w.memoryGuess, guess)
 	}
 }
-
-// refutesObserver reports whether the observer has failed in a run of the model.
-func (w *world) refutesObserver() bool { return w.failure != nil && w.memoryWeakness.doubt == "" }
 
 func (c *propertyChecker) isObserved(id model.ID) bool {
 	return c.Sys.Observer != nil && c.Sys.Observer.Sees(id)
 }
 
-// apply makes an event in an explanation, from the state that its agent has there.
-func (c *propertyChecker) apply(w *world, e model.Event, sent []tracelog.Sent) {
+// apply makes an event in a world, from the state that its agent has there. It returns the error of
+// the observer.
+func (c *propertyChecker) apply(w *world, e model.Event, sent []tracelog.Sent) error {
 	e.Before = w.states[e.Agent-1]
 	w.states[e.Agent-1] = e.After
-	c.observe(w, e, sent)
+	return c.observe(w, e, sent)
 }
 
-// observe shows an event to the observer.
-func (c *propertyChecker) observe(w *world, e model.Event, sent []tracelog.Sent) {
-	if !c.isObserved(e.Agent) || c.unknownMemory != "" || w.failure != nil {
-		return
+// observe shows an event to the observer. If that fails, it keeps its memory.
+func (c *propertyChecker) observe(w *world, e model.Event, sent []tracelog.Sent) error {
+	if !c.isObserved(e.Agent) || c.unknownMemory != "" {
+		return nil
 	}
 	e.Sent = c.messages(e.Agent, sent)
 	memory := w.memory
 	next, err := call.Guard(call.Site{What: "the observer"}, machine.Limit, func() (any, error) { return c.Sys.Observer.See(memory, e), nil })
-	if err == nil {
-		err = c.setMemory(w, next)
+	if err != nil {
+		return err
 	}
-	w.failure = err
+	return c.setMemory(w, next)
 }
 
-// applyStep applies a durable step to all worlds. Like a property, the observer must fail in the
-// traced world and in an explanation for a violation.
-func (c *propertyChecker) applyStep(t transition, e model.Event) {
-	c.observe(c.traced, e, t.Sent)
-	if c.alive == nil {
-		c.checkObserver(t.record, c.traced.failure)
+// applyStep applies a durable step to all worlds. ofRestart is the result of endSilence. A failure of
+// the observer is judged like that of a property.
+func (c *propertyChecker) applyStep(r *record, e model.Event, ofRestart *world) {
+	err := c.observe(c.traced, e, r.Sent)
+	if c.lapsed == nil {
+		c.checkObserver(r, err)
 		return
 	}
-	if t.ended == nil || !t.ended.isRestarted {
-		c.apply(c.restarted, e, t.Sent)
-	}
-	c.apply(c.alive, e, t.Sent)
-	if t.isUndone && c.isObserved(e.Agent) {
-		c.forgetWrites(t.ended)
-	}
-	failsEarly := t.restart() != nil && t.restart().failsObserver
-	if failsEarly || c.alive.refutesObserver() || c.restarted.refutesObserver() {
-		c.checkObserver(t.record, c.traced.failure)
-	}
-	c.hasExcused = c.hasExcused || c.traced.failure != nil
-}
-
-// forgetWrites follows a restart that disproves the writes of a silence. An observer that has seen
-// them could remember for ever that they were lost, so it gets the memory of a world without them.
-func (c *propertyChecker) forgetWrites(s *silence) {
+	failsLapsed, failsAlive := c.apply(c.lapsed, e, r.Sent) != nil, c.apply(c.alive, e, r.Sent) != nil
+	failsInRestart := ofRestart != nil && c.apply(ofRestart, e, r.Sent) != nil
 	switch {
-	case s.isRestarted:
-	case !c.hasExcused && len(c.silent) == 0: // no lease that has ended shows in the traced world
-		c.restarted.takeMemory(c.traced)
-	default:
-		c.restarted.memoryWeakness.add(weakness{doubt: s.cause()})
+	case err != nil && (failsLapsed || failsInRestart):
+		c.checkObserver(r, err)
+	case err != nil:
+		c.hasExcused = true
+		c.traced.memory = c.lapsed.memory
+	case failsLapsed:
+		c.lapsed.memory = c.traced.memory
 	}
-	c.alive.takeMemory(c.restarted)
-}
-
-func (w *world) takeMemory(of *world) {
-	w.memory, w.failure, w.memoryWeakness = of.memory, of.failure, of.memoryWeakness
+	if id, exists := c.firstMaybeAlive(); failsAlive && exists {
+		c.alive.memoryGuess = cmp.Or(c.alive.memoryGuess, whenDead(id))
+	}
+	if failsAlive {
+		c.alive.memory = c.lapsed.memory
+	}
 }
 
 func (c *propertyChecker) checkObserver(r *record, err error) {
@@ -124,17 +101,20 @@ func (c *propertyChecker) checkObserver(r *record, err error) {
 
 // setMemory stores a copy of the observer's memory in its normal form, as a search does. It keeps the pointers,
 // because the observer can have constants that no agent has.
-func (c *propertyChecker) setMemory(w *world, memory any) (err error) {
-	w.memory, _, err = c.Codecs.Memory.CopyAround(memory)
+func (c *propertyChecker) setMemory(w *world, memory any) error {
+	normal, _, err := c.Codecs.Memory.CopyAround(memory)
 	if err != nil {
 		return fmt.Errorf("the observer returns an invalid value: %w", err)
 	}
+	w.memory = normal
 	return nil
 }
 
 // views shows the worlds at one moment. All but traced are nil until a node has been silent.
 type views struct {
-	traced, alive, restarted model.View
+	traced, lapsed, alive model.View
+
+	ofRestart model.View // nil unless the step ends a silence; see endSilence
 
 	// crashed is the traced world in which the nodes have crashed whose traces just end, and whose
 	// leases are over. It is nil if there is no such node.
@@ -147,10 +127,10 @@ func (c *propertyChecker) views(time int) views {
 	if c.alive == nil {
 		return v
 	}
-	v.alive, v.restarted = c.view(c.alive, time, nil), c.view(c.restarted, time, nil)
+	v.alive, v.lapsed = c.view(c.alive, time, nil), c.view(c.lapsed, time, nil)
 	var crashed model.IDSet
 	for id, s := range c.silent { //tidy:unordered it is a set
-		if s.isOver && s.mayBeAlive() {
+		if s.isOver && s.mayBeAlive {
 			crashed = crashed.With(id)
 		}
 	}
@@ -167,35 +147,25 @@ func (c *propertyChecker) lack(reason string) { c.unknown = cmp.Or(c.unknown, re
 // are shared.
 func (c *propertyChecker) view(of *world, time int, crashed model.IDSet) stepper.View {
 	w := of.clone()
-	if of == c.traced && w.failure != nil && c.alive != nil {
-		// No explanation has confirmed the failure, so a lease that has ended has caused it.
-		w.memory, w.failure = c.alive.memory, c.alive.failure
-	}
 	return stepper.View{
 		Sys: c.Sys,
 		Local: func(id model.ID) model.Local {
 			if c.network.outside[id] {
 				c.lack(fmt.Sprintf("it reads %s, a stand-in", c.Sys.NameOf(id)))
 			}
-			c.weakness.add(w.weaknesses[id-1])
+			c.guess = cmp.Or(c.guess, w.guesses[id-1])
 			return model.Local{State: w.states[id-1], Crashed: crashed[id]}
 		},
 		Memory: func() any {
 			c.lack(c.unknownMemory)
-			if w.failure != nil {
-				c.lack("it reads the observer, which fails after a step that the traces do not have")
-			}
-			c.weakness.add(w.memoryWeakness)
+			c.guess = cmp.Or(c.guess, w.memoryGuess)
 			return w.memory
 		},
 		Network: func() []model.Message[any] {
 			if len(c.result.Outside) > 0 {
 				c.lack("it reads the network, and no trace shows the messages of stand-ins there")
 			}
-			for _, ofSender := range w.weaknesses {
-				c.weakness.add(ofSender)
-			}
-			c.weakness.add(weakness{guess: w.networkGuess})
+			c.guess = cmp.Or(c.guess, w.networkGuess, cmp.Or(w.guesses...))
 			return c.inFlight(time, w.delayed, c.Sys.DistinctSender)
 		},
 		Cuts: func() []model.Cut {
