@@ -3,7 +3,7 @@ module github.com/caulk-go/caulk/examples/clusters
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20261230062011-d0b67764bd8c
+	github.com/caulk-go/caulk v0.0.0-20270101060133-961cde3f1af6
 	github.com/hashicorp/memberlist v0.7.0
 	github.com/hashicorp/raft v1.8.0
 	github.com/hashicorp/serf v0.11.0

@@ -3,7 +3,7 @@ module github.com/caulk-go/caulk/service/sqldb
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20261230062011-d0b67764bd8c
+	github.com/caulk-go/caulk v0.0.0-20270101060133-961cde3f1af6
 	modernc.org/sqlite v1.64.0
 )
 

@@ -3,7 +3,7 @@ module github.com/caulk-go/caulk/examples/clusters/etcd
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20261230062011-d0b67764bd8c
+	github.com/caulk-go/caulk v0.0.0-20270101060133-961cde3f1af6
 	go.etcd.io/etcd/client/v3 v3.7.5
 	go.etcd.io/etcd/server/v3 v3.7.5
 )
