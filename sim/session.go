@@ -188,6 +188,10 @@ func (s *session) search() (*search.Report, error) {
 	}
 	settings.KeepsSteps = os.Getenv(workVariable) != ""
 	r, err := settings.Run()
+	hasFoundNothing := err == nil && r.Failure == nil
+	if hasFoundNothing && s.Skipped() {
+		s.Skip("not checked: an execution has called t.Skip, which has ended one of its goroutines; call t.Skip before sim.Check")
+	}
 	verdict := "sampled"
 	if r.Failure != nil {
 		verdict = "violated"

@@ -146,4 +146,5 @@ var added = map[string]string{
 	"runtime/caulk_processes.go":          "added/processes.go.txt",
 	"sync/atomic/caulk.go":                "added/atomic.go.txt",
 	"net/http/caulk.go":                   "added/http.go.txt",
+	"testing/caulk.go":                    "added/subtests.go.txt",
 }

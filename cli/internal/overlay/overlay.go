@@ -42,7 +42,7 @@ func Prepare(t Toolchain, cache string) (Overlay, error) {
 		supported := strings.Join(slices.Sorted(maps.Keys(releases)), " or ")
 		return Overlay{}, fmt.Errorf("check needs %s, but the go command is %s: set GOTOOLCHAIN to one of their releases, or install a newer caulk", supported, release)
 	}
-	files, err := derive(filepath.Join(t.GOROOT, "src"), slices.Concat(edits, nodeEdits, syscallEdits, machineEdits, processEdits, own))
+	files, err := derive(filepath.Join(t.GOROOT, "src"), slices.Concat(edits, nodeEdits, syscallEdits, machineEdits, processEdits, subtestEdits, own))
 	if err != nil {
 		return Overlay{}, fmt.Errorf("check does not know the source of this %s (%w): use an unmodified toolchain, or install a newer caulk", release, err)
 	}

@@ -62,6 +62,8 @@ func TestSubject(t *testing.T) {
 		})
 	case "t.Error":
 		sim.Check(t, sim.Options{}, alone(func(*sim.World) { t.Error("wrong") }))
+	default:
+		subtestSubject(t, subject)
 	}
 }
 

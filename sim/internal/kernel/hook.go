@@ -127,7 +127,7 @@ func (k *Kernel) abort(op string, value any) {
 		k.host.Refuse(p, "cgo is not simulated: set CGO_ENABLED=0, with which many libraries use Go in its place; "+
 			"if only its init function calls C, add "+callerOfC(stack)+" to Options.Shared", stack)
 	case op == "unsupported":
-		k.host.Refuse(p, text+" is not simulated", stack)
+		k.host.Refuse(p, refusalOf(text), stack)
 	case op == "memory":
 		k.refuseMemory(p, stack)
 	case op == "fatal" && strings.Contains(text, "synctest"): // the runtime has no other sign for these
@@ -142,6 +142,26 @@ func (k *Kernel) abort(op string, value any) {
 		k.host.Fail(p, NoPanic, "panic: "+text, stack)
 	}
 	k.Halt()
+}
+
+// ParallelRefusal is the refusal of a test that calls t.Parallel, and whose parent outlasts the
+// execution.
+const ParallelRefusal = "t.Parallel waits until the parent test has returned, which is after the last execution: " +
+	"remove t.Parallel, and start goroutines for what must run at the same time"
+
+// refusalOf returns the cause and the cure for the value of the event "unsupported".
+func refusalOf(call string) string {
+	switch call {
+	case "t.Parallel":
+		return ParallelRefusal
+	case "synctest.Test":
+		return "synctest.Test cannot start a bubble in the simulation, which is a bubble itself: " +
+			"call its function directly, because the clocks are already simulated"
+	case "synctest.Wait":
+		return "synctest.Wait cannot be used in the simulation, whose scheduler already waits for the bubble: " +
+			"call time.Sleep, which lets the other goroutines run"
+	}
+	return call + " is not simulated"
 }
 
 func isRuntimeError(value any) bool {

@@ -172,6 +172,9 @@ func (p *pool) receive(l line) {
 			h.Close()
 			return
 		}
+		if result.ChangesRealTest { // nobody reads the result of the helper's own test
+			result = p.runner.run(h.jobs[0].job)
+		}
 		h.jobs[0].result = result
 		h.jobs = h.jobs[1:]
 	}

@@ -72,6 +72,9 @@ type Result struct {
 
 	Lacks []string // the features of Linux that nodes have asked for in vain
 
+	Subtests        Subtests // that nodes have started
+	ChangesRealTest bool     // see bubble.TestUse
+
 	// Losses name what power failures have lost, such as "node1 name data/db" or "node2 content log".
 	Losses []string
 
@@ -131,6 +134,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	e.phase = inFinally
 	w.judgeEnd()
 	w.cleanUpOutside()
+	e.noteTestUse()
 	e.phase = isOver
 	e.system.Close()
 	e.replay.Flush()
@@ -167,7 +171,7 @@ func (w *World) guard(do func()) {
 			w.violate(0, kernel.NoPanic, "panic: "+bubble.PanicText(p), bubble.CurrentStack())
 		}
 	}()
-	do()
+	bubble.Adopt(do)
 }
 
 // judgeEnd calls the checks of Finally, unless it has done so.
