@@ -119,6 +119,9 @@ var samples = []string{
 	"run --algo mark7 --in-process --duration 2s --timer 50ms --clients 1 --dir ran",
 	"validate ran/trace",
 	"diff mark2 mark3 --wipe 3 --effort 1",
+	"explore --algo mark0 --wipe 2",
+	"explore --algo twophase-log --param managers=6 --effort 1",
+	"explore --algo raft --agents 5 --effort 1",
 }
 
 // observeReports returns the exit status of each sample, and the fields in the reports of each

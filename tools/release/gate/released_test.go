@@ -12,7 +12,7 @@ import (
 )
 
 // lastReleases are the releases whose source the tests take from the Git history.
-var lastReleases = []string{"7cd03fe7", "d0b67764"}
+var lastReleases = []string{"d0b67764", "961cde3f"}
 
 var withHistory = flag.Bool("history", false, "run the tests that need the source of the last releases")
 

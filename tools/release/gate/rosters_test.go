@@ -86,7 +86,31 @@ var queuedValue = regexp.MustCompile(`queued\d`)
 // puts. No node may report a loss.
 func observeSealed(s subject, _ facts) facts {
 	s.unpackNodes()
-	nodes := s.nodes("mark7", "1h", "--network", "fifo")
+	return s.deliverSealed()
+}
+
+var droppedVersion = regexp.MustCompile(`with version (\d+) is dropped`)
+
+// observeVersioned is observeSealed for queues of version 1 of the agent. Version 2 must deliver
+// them, and version 3 must say that it drops them.
+func observeVersioned(s subject, _ facts) facts {
+	s.unpackNodes()
+	far := s.in(s.t, s.dir)
+	found := s.deliverSealed("--agent-version", "2")
+	_, status := far.node(far.sockets(), 0, "mark7", "1h", "--network", "fifo", "--agent-version", "3").ask("GET /status")
+	var dropped []string
+	for _, fault := range decode[struct{ Unchecked []string }](s.t, status).Unchecked {
+		if match := droppedVersion.FindStringSubmatch(fault); match != nil {
+			dropped = append(dropped, match[1])
+		}
+	}
+	found["the versions that version 3 drops"] = fmt.Sprint(dropped)
+	return found
+}
+
+// deliverSealed starts the nodes, and returns the puts that arrive and the faults that they report.
+func (s subject) deliverSealed(flags ...string) facts {
+	nodes := s.nodes("mark7", "1h", append(flags, "--network", "fifo")...)
 	state := ""
 	polls := time.Tick(100 * time.Millisecond)
 	for start := time.Now(); !strings.Contains(state, "queued2") && time.Since(start) < patience; {

@@ -2,15 +2,17 @@ package gate
 
 import (
 	"fmt"
+	"maps"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
 var (
 	entryOfIndex = regexp.MustCompile(`(?m)^(failed|unread|unknown|passed): (\S+)`)
 	kindOfCaveat = regexp.MustCompile(`(?m)^Caveat \(([a-z-]+)\)`)
-	verdictWord  = regexp.MustCompile(`\b(violated|holds|is fixed|incomplete)\b`)
+	verdictWord  = regexp.MustCompile(`\b(violated|holds|is fixed|incomplete)\b|(?m:^valid$)`)
 )
 
 // observeIndex returns the result that caulk show gives to each check in a folder of artifacts.
@@ -35,7 +37,7 @@ func observeRecorded(s subject, _ facts) facts {
 		}
 		hasStory := stepOfStory.MatchString(text) && !strings.Contains(text, "only the moves")
 		found[name] = fmt.Sprintf("%s, caveats %v, %d steps, story %t", verdictWord.FindString(text), caveats, len(stepOfStory.FindAllString(text, -1)), hasStory)
-		for _, detail := range s.shownDetails(file, text) {
+		for _, detail := range slices.Concat(s.shownDetails(file, text), s.shownTexts(file, text)) {
 			found[name+" "+detail] = "shown"
 		}
 	}
@@ -67,6 +69,47 @@ func (s subject) shownDetails(file, output string) (details []string) {
 	for _, step := range stepOfStory.FindAllStringSubmatch(output, -1) {
 		for _, move := range earlierMove.FindAllString(step[2], -1) {
 			details = append(details, fmt.Sprintf("step %s refers to %s", step[1], move))
+		}
+	}
+	return details
+}
+
+// shownTexts names the further texts of a stored report that are in the output of caulk show, which
+// can wrap them: what has never happened, the fairness and the remedy of an effort, why a property
+// is not judged, and what the fixed twin does instead.
+func (s subject) shownTexts(file, output string) (details []string) {
+	stored := decode[struct {
+		NeverHappened string `json:"never_happened"`
+		Effort        struct {
+			Fairness string
+			Remedy   struct{ Lowered map[string]int }
+		}
+		Properties []struct {
+			Name      string
+			NotJudged string `json:"not_judged"`
+		}
+		Broken struct {
+			Violation struct {
+				Story struct{ Steps []struct{ Fix string } }
+			}
+		}
+	}](s.t, read(s.t, file))
+	texts := facts{"what has never happened": stored.NeverHappened, "the fairness": stored.Effort.Fairness}
+	for name, value := range stored.Effort.Remedy.Lowered {
+		texts["the remedy's "+name] = fmt.Sprint(name, "=", value)
+	}
+	for _, p := range stored.Properties {
+		texts[fmt.Sprintf("why %q is not judged", p.Name)] = p.NotJudged
+	}
+	for i, step := range stored.Broken.Violation.Story.Steps {
+		if step.Fix != "" { // without the prefix, it can be a change of another step
+			texts[fmt.Sprint("the fix of step ", i+1)] = "move: " + step.Fix
+		}
+	}
+	unwrapped := strings.Join(strings.Fields(output), " ")
+	for _, name := range slices.Sorted(maps.Keys(texts)) {
+		if texts[name] != "" && strings.Contains(unwrapped, texts[name]) {
+			details = append(details, name)
 		}
 	}
 	return details

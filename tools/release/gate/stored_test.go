@@ -103,6 +103,14 @@ func observeNotedTraces(s subject, _ facts) facts {
 	})
 }
 
+// observePartialTraces validates traces with messages whose senders have no trace. They are valid
+// only because of the fields version and outside.
+func observePartialTraces(s subject, _ facts) facts {
+	return s.openEach("*", func(dir string) string {
+		return s.fields(s.caulk("validate --json -", dir), "verdict", "steps", "assumed", "outside", "missing")
+	})
+}
+
 // observeShards merges the stored reports of the shards of one search.
 func observeShards(s subject, _ facts) facts {
 	r := s.mustCaulk("merge --quiet --json -", glob(s.t, s.dir, "*.json")...)

@@ -105,7 +105,9 @@ func observeStock(s subject, _ facts) facts {
 	return found
 }
 
-func observePrograms(s subject, _ facts) facts { return s.user().passingTests(goTest, "./programs") }
+func observePrograms(s subject, _ facts) facts {
+	return s.user().passingTests(goTest, "./programs/...")
+}
 
 func observeChecked(s subject, _ facts) facts { return s.user().passingTests(caulkCheck, "./checked") }
 
