@@ -125,7 +125,7 @@ func neverHappened(r *search.Report) (list []string) {
 // neverReturned warns of what can be a deadlock that no property notices.
 func neverReturned(r *search.Report) (lines []string) {
 	if !r.Shape.HasEventually {
-		lines = append(lines, "warning: the test has no check of Eventually, so it would pass with a deadlock that blocks no operation, and fails no other check")
+		lines = append(lines, "warning: the test has no check of Eventually, so it would pass with a deadlock, unless an operation or another check fails")
 	}
 	if r.Unstarted > 0 {
 		lines = append(lines, fmt.Sprintf("warning: in %s, the function of a node has never returned, so that node got no actions", printable.Plural(int64(r.Unstarted), "execution")))

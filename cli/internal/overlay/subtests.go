@@ -9,11 +9,11 @@ var subtestEdits = []edit{
 	{"testing/testing.go", header(`\(t \*T\)`, `Parallel`), 1, `${0} t.caulkCheckParallel();`},
 	{"testing/synctest/synctest.go", header(``, `Test|Wait`), 2, onNode(`caulk.CaulkUnsupported("synctest.${1}")`)},
 
-	// An execution depends only on its plan, and not on -run, -skip or -failfast. A filter could not
-	// even select the same subtest twice, because each execution adds another number to its name.
-	{"testing/testing.go", `if (!ok \|\| shouldFailFast\(\)) \{`, 1, `if (${1}) && !t.caulkIsInExecution() {`},
+	// Only -skip leaves out a subtest of an execution. -run could not even select the same one twice,
+	// because each execution adds another number to its name.
+	{"testing/testing.go", `if (!ok \|\| shouldFailFast\(\)) \{`, 1, `if (${1}) && !t.caulkMustRun(testName) {`},
 
-	// Nor does it depend on -parallel. A subtest that is killed would never give its turn back.
+	// An execution does not depend on -parallel. A subtest that is killed would never give its turn back.
 	{"testing/testing.go", `if (s\.running < s\.maxParallel|s\.numWaiting == 0) \{(\s+)(s\.running[+-]{2})`, 2,
 		`if ${1} || caulk.CaulkOnNode() {${2}if !caulk.CaulkOnNode() { ${3} }`},
 

@@ -271,5 +271,5 @@ func TestTheWarningAboutDeadlocksExceptsOperations(t *testing.T) {
 		}
 	}
 	violates(t, only(0, 10), "operations return", setup(true))
-	contains(t, passes(t, only(0, 10), setup(false)).Text, "it would pass with a deadlock that blocks no operation")
+	contains(t, passes(t, only(0, 10), setup(false)).Text, "it would pass with a deadlock, unless an operation")
 }

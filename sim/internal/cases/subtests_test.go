@@ -172,8 +172,9 @@ func TestParallelSubtestsOfASimulatedSubtestRun(t *testing.T) {
 	subjectSays(t, "crashing group", []string{"-test.parallel=2"}, true, "has cut off", `the function of "sub"`)
 }
 
-func TestNoFlagLeavesOutASubtestOfANode(t *testing.T) {
+func TestOnlySkipLeavesOutASubtestOfANode(t *testing.T) {
 	subjectSays(t, "filtered", []string{"-test.run=^TestSubject$/^sub$"}, true)
+	subjectSays(t, "filtered", []string{"-test.skip=TestSubject/sub"}, false, "the subtest is left out")
 }
 
 func TestAPathWithSubtestsCanBeReplayed(t *testing.T) {
