@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 )
@@ -69,13 +70,25 @@ func (r *Report) mergeCaveats(shard *Report) {
 	isOfEvent := func(c Caveat) bool {
 		return c.Kind == CaveatHalt || c.Kind == CaveatPlainGo || c.Kind == CaveatOtherVersion
 	}
-	r.Caveats = slices.DeleteFunc(r.Caveats, func(c Caveat) bool { return !isOfEvent(c) && !slices.Contains(shard.Caveats, c) })
+	r.Caveats = slices.DeleteFunc(r.Caveats, func(c Caveat) bool { return !isOfEvent(c) && !slices.ContainsFunc(shard.Caveats, c.hasCauseOf) })
 	for _, c := range shard.Caveats {
-		if isOfEvent(c) && !slices.Contains(r.Caveats, c) {
+		if isOfEvent(c) && !slices.ContainsFunc(r.Caveats, c.hasCauseOf) {
 			r.Caveats = append(r.Caveats, c)
 		}
 	}
 	if r.Violation != nil || len(r.Caveats) == 0 {
 		r.Caveats = nil
 	}
+}
+
+// hasCauseOf reports whether two caveats differ at most in their cures, which follow the last colon.
+// A cure depends on what else a shard has seen.
+func (c Caveat) hasCauseOf(other Caveat) bool {
+	cause := func(c Caveat) Caveat {
+		if i := strings.LastIndex(c.Text, ": "); i >= 0 {
+			c.Text = c.Text[:i]
+		}
+		return c
+	}
+	return cause(c) == cause(other)
 }

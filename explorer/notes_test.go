@@ -298,3 +298,20 @@ func TestTheLimitOfTimeoutsIsNotBlamedForATimerThatWaits(t *testing.T) {
 		checkText(t, name, strings.Join(premises, "\n"), "which has kept a timer", !waits)
 	}
 }
+
+func TestShardsKeepACaveatWhoseCuresDiffer(t *testing.T) {
+	shard := func(number int, cure string) *explorer.Report {
+		return &explorer.Report{
+			Verdict: explorer.Incomplete, Shard: explorer.Shard{Number: number, Of: 2}, Seed: new(uint64), Walks: new(int64),
+			Caveats: []explorer.Caveat{
+				{Kind: explorer.CaveatIdleTimer, Timer: "retry", Text: "no run lets it expire: " + cure},
+				{Kind: explorer.CaveatHalt, Text: "an agent halts: " + cure},
+			},
+		}
+	}
+	r, err := explorer.Merge([]*explorer.Report{shard(1, "do this"), shard(2, "do this, or that")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantCaveats(t, r, explorer.CaveatIdleTimer, explorer.CaveatHalt)
+}

@@ -30,7 +30,8 @@ func (w *walker) faultNote(p model.Property, loopFrom *int) string {
 	return ""
 }
 
-// mayAskCrashed reports whether a property calls View.Crashed in a state of the path, or hangs.
+// mayAskCrashed reports whether a property calls View.Crashed in a state of the path.
+// It returns true if the property hangs, because then nothing is known.
 func (w *walker) mayAskCrashed(p model.Property) bool {
 	mayAsk := func(at stepper.State) bool {
 		v := &crashWatcher{View: w.stepper.View(at).(stepper.View)}

@@ -198,7 +198,7 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 
 	added, inOrder := w.SentIn(s, at, choice), w.sentInOrder(choice)
 	sends, restarts := added, restarted(w.sys, at, choice)
-	if len(added) == 0 && len(e.fields) == 0 { // an agent that repeats what a set has already does not ignore its message
+	if len(added) == 0 && len(e.fields) == 0 { // on a set, a move can send only what is already there
 		sends = inOrder
 	}
 	e.fields.describe(&step, func(string) bool { return false })

@@ -45,7 +45,7 @@ func (l *Lasso) Reason() string {
 	if len(l.cuts) > 0 {
 		why = "although the other links delay no message for ever"
 	}
-	if l.hasRefusal {
+	if l.hasRefusal && l.Growth == 0 { // with growth, the next round can take the same message with other counters
 		why = "while a message waits for ever, because its receiver does not always accept it"
 	}
 	if l.custom {
