@@ -81,8 +81,8 @@ func (c *propertyChecker) judge(p model.Property, q *Property, t transition) ans
 		return traced
 	}
 	lapsed := c.answer(p, t.before.lapsed, t.after.lapsed)
-	if !lapsed.decides(p) && !c.isDecidedByRestart(p, t) {
-		c.hasExcused = true
+	if !lapsed.decides(p) && !c.isDecidedAtPresent(p, t) {
+		c.excused[p.Name] = true
 		unknown := cmp.Or(lapsed.unknown, lapsed.guess, c.whyAliveDiffers(p, t))
 		return answer{applies: traced.applies && p.Kind != model.KindSometimes, unknown: unknown}
 	}
@@ -93,10 +93,9 @@ func (c *propertyChecker) judge(p model.Property, q *Property, t transition) ans
 	return traced
 }
 
-// isDecidedByRestart reports whether a step ends a silence, and decides a property in the world of
-// endSilence.
-func (c *propertyChecker) isDecidedByRestart(p model.Property, t transition) bool {
-	return t.after.ofRestart != nil && c.answer(p, t.before.ofRestart, t.after.ofRestart).decides(p)
+// isDecidedAtPresent reports whether the present world counts for a property, and decides it.
+func (c *propertyChecker) isDecidedAtPresent(p model.Property, t transition) bool {
+	return !c.excused[p.Name] && c.answer(p, t.before.present, t.after.present).decides(p)
 }
 
 // whyAliveDiffers returns why a property is not judged although nothing has decided it: a node whose

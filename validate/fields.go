@@ -60,13 +60,52 @@ func isSame(a, b reflect.Value) bool {
 
 func isCountdown(field reflect.Value) bool { return field.Type() == reflect.TypeFor[model.Countdown]() }
 
-// isRemoval reports whether a change of a field takes something away, as the end of a lease does:
-// the field is zero afterwards, or as in a new agent, or has fewer elements.
+// isRemoval reports whether a change of a field only takes something away, as the end of a lease
+// does: the field is as in a new agent afterwards, or hasNothingNew.
 func isRemoval(before, after, fresh reflect.Value) bool {
-	if after.IsZero() || isSame(after, fresh) {
+	return isSame(after, fresh) || hasNothingNew(before, after)
+}
+
+// hasNothingNew reports whether each part of a value is unchanged, zero, gone, or a countdown.
+func hasNothingNew(before, after reflect.Value) bool {
+	if after.IsZero() || isCountdown(after) || isSame(before, after) {
 		return true
 	}
+	if partsOf(after) > 0 {
+		isOld := true
+		eachField(func(f []reflect.Value) { isOld = isOld && hasNothingNew(f[0], f[1]) }, before, after)
+		return isOld
+	}
 	before, after = canonical.AsGoMap(before), canonical.AsGoMap(after)
-	isCollection := after.Kind() == reflect.Map || after.Kind() == reflect.Slice
-	return isCollection && after.Len() < before.Len()
+	switch after.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		return !before.IsNil() && elementHasNothingNew(before.Elem(), after.Elem())
+	case reflect.Map:
+		for key, value := range after.Seq2() { //tidy:unordered all must pass
+			if !elementHasNothingNew(before.MapIndex(key), value) {
+				return false
+			}
+		}
+		return true
+	case reflect.Slice:
+		if after.Len() != before.Len() {
+			return after.Len() < before.Len()
+		}
+		for i := range after.Len() {
+			if !hasNothingNew(before.Index(i), after.Index(i)) {
+				return false
+			}
+		}
+		return true
+	}
+	return false
+}
+
+// elementHasNothingNew is hasNothingNew for values that need not be addressable, or of one type. The
+// first is invalid if it does not exist.
+func elementHasNothingNew(before, after reflect.Value) bool {
+	if !before.IsValid() || before.Type() != after.Type() {
+		return false
+	}
+	return hasNothingNew(variable(before.Type(), before.Interface()), variable(after.Type(), after.Interface()))
 }

@@ -1,6 +1,8 @@
 package validate
 
 import (
+	"bytes"
+	"errors"
 	"reflect"
 	"slices"
 
@@ -13,11 +15,11 @@ import (
 // the end of a lease changes, and they can do both. So a lapse makes each expiry, and keeps of it:
 //
 //   - everything, if it stores nothing new. It may still remove a lease from the disk.
-//   - nothing, if it stores something new and starts its own countdown again. That is recurring work,
-//     such as a campaign for the next term.
+//   - only that its countdown has ended, if it stores something new and starts that countdown again.
+//     That is recurring work, such as a campaign for the next term.
 //   - otherwise, what it changes in memory. That is the end of a lease which also keeps a record.
 //
-// A change is stored if it still shows after a restart. Countdowns always follow the expiries.
+// A change is stored if it still shows after a restart. Other countdowns follow each expiry.
 
 // lapse has the encoded states of a silent node, in the types of its own machine.
 type lapse struct {
@@ -27,12 +29,19 @@ type lapse struct {
 	traced []byte // after that step
 	alive  []byte // after all expiries so far
 	lapsed []byte // with what is kept of them
+	quiet  []byte // the same, without the expiries that send a message
 	fresh  []byte // of a new agent
+
+	stored reflect.Value // what a restart leaves of alive
+
+	// work has the expiries that have stored something new, in the order of their first time.
+	work []string
 }
 
 func newLapse(last *record, traced []byte) lapse {
-	l := lapse{m: last.machine, last: last.Point, traced: traced, alive: traced, lapsed: traced}
+	l := lapse{m: last.machine, last: last.Point, traced: traced, alive: traced, lapsed: traced, quiet: traced}
 	l.fresh = l.reincarnated(tracelog.Wipe, nil, traced)
+	l.stored = l.decode(l.restarted(traced))
 	return l
 }
 
@@ -74,42 +83,84 @@ func (l *lapse) decode(state []byte) reflect.Value {
 	return variable(codec.Type(), codec.MustDecode(string(state)))
 }
 
-// follow takes the state after an expiry, and whether that has started its own countdown again. It
-// reports whether the lapsed state has all its changes.
-func (l *lapse) follow(after []byte, recurs bool) (isWhole bool, err error) {
-	storedBefore, storedAfter := l.decode(l.restarted(l.alive)), l.decode(l.restarted(after))
+func (l *lapse) encode(state reflect.Value) ([]byte, error) {
+	return l.m.States[l.last.Agent-1].Append([]byte{}, state.Interface())
+}
+
+// follow takes the outcome of an expiry. It reports whether the lapsed state has all its changes.
+func (l *lapse) follow(action string, o machine.Outcome) (isWhole bool, err error) {
+	if bytes.Equal(o.After, l.alive) { // such as a heartbeat
+		return true, nil
+	}
+	stored := l.decode(l.restarted(o.After))
 	isWhole = true
-	eachField(func(f []reflect.Value) {
-		before, after, fresh := f[0], f[1], f[2]
-		isNew := !isCountdown(after) && !isSame(before, after) && !isRemoval(before, after, fresh)
-		isWhole = isWhole && !isNew
-	}, storedBefore, storedAfter, l.decode(l.fresh))
+	eachField(func(f []reflect.Value) { isWhole = isWhole && isRemoval(f[0], f[1], f[2]) }, l.stored, stored, l.decode(l.fresh))
+	isRecurringWork := !isWhole && l.recurs(action, o.Timing)
 
-	lapsed := l.decode(l.lapsed)
-	eachField(func(f []reflect.Value) {
-		kept, before, after := f[0], f[1], f[2]
-		endsLeaseInMemory := !recurs && isSame(f[3], f[4])
-		isKept := isWhole || endsLeaseInMemory || isCountdown(kept)
-		if isKept && !isSame(before, after) {
-			kept.Set(after)
-		}
-	}, lapsed, l.decode(l.alive), l.decode(after), storedBefore, storedAfter)
-
-	l.alive = after
-	l.lapsed, err = l.m.States[l.last.Agent-1].Append([]byte{}, lapsed.Interface())
+	before, after := l.decode(l.alive), l.decode(o.After)
+	keep := func(state []byte) ([]byte, error) {
+		kept := l.decode(state)
+		eachField(func(f []reflect.Value) {
+			field, before, after := f[0], f[1], f[2]
+			endsLeaseInMemory := !isRecurringWork && isSame(f[3], f[4])
+			isKept := isWhole || endsLeaseInMemory || isCountdown(field)
+			if isKept && !isSame(before, after) {
+				field.Set(after)
+			}
+		}, kept, before, after, l.stored, stored)
+		return l.encode(kept)
+	}
+	l.lapsed, err = keep(l.lapsed)
+	if err == nil && len(o.Sent) == 0 {
+		l.quiet, err = keep(l.quiet)
+	}
+	if err == nil && !isWhole && !slices.Contains(l.work, action) {
+		l.work = append(l.work, action)
+		l.lapsed, err = l.withoutCountdown(l.lapsed, action)
+	}
+	l.alive, l.stored = o.After, stored
 	return isWhole, err
 }
 
-// bare returns the traced state without what the lapsed state has lost, and without what that has
-// gained.
-func (l *lapse) bare() ([]byte, error) {
+// withoutCountdown returns a state in which the countdown of an expiry does not run. No type says which
+// field that is, so it stops each in turn, until the expiry is no longer possible.
+func (l *lapse) withoutCountdown(state []byte, action string) ([]byte, error) {
+	step, _ := l.expiry(action)
+	isStopped := func(state []byte) bool {
+		_, _, err := l.execute(step, state)
+		return errors.Is(err, machine.ErrDisabled)
+	}
+	if isStopped(state) {
+		return state, nil
+	}
+	var countdowns []reflect.Value
+	decoded := l.decode(state)
+	eachField(func(f []reflect.Value) {
+		if isCountdown(f[0]) {
+			countdowns = append(countdowns, f[0])
+		}
+	}, decoded)
+	for _, field := range countdowns {
+		value := field.Uint()
+		field.SetZero()
+		candidate, err := l.encode(decoded)
+		if err != nil || isStopped(candidate) {
+			return candidate, err
+		}
+		field.SetUint(value)
+	}
+	return state, nil
+}
+
+// bare returns the traced state without what another state has lost, and without what that has gained.
+func (l *lapse) bare(other []byte) ([]byte, error) {
 	bare := l.decode(l.traced)
 	eachField(func(f []reflect.Value) {
-		if traced, lapsed, fresh := f[0], f[1], f[2]; isRemoval(traced, lapsed, fresh) {
-			traced.Set(lapsed)
+		if traced, other, fresh := f[0], f[1], f[2]; isRemoval(traced, other, fresh) {
+			traced.Set(other)
 		}
-	}, bare, l.decode(l.lapsed), l.decode(l.fresh))
-	return l.m.States[l.last.Agent-1].Append([]byte{}, bare.Interface())
+	}, bare, l.decode(other), l.decode(l.fresh))
+	return l.encode(bare)
 }
 
 // recurs reports whether an expiry has started its own countdown again.

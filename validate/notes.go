@@ -23,6 +23,7 @@ const (
 	proposalNote
 	driftNote
 	clockNote
+	leaseNote
 )
 
 // note records the first sentence of a kind, unless it is empty.
@@ -81,6 +82,7 @@ func (c *checker) allNotes() (sentences []string) {
 	}
 	c.noteDrift()
 	c.noteClocks()
+	c.note(leaseNote, c.properties.leaseDoubt)
 	for _, kind := range slices.Sorted(maps.Keys(c.notes)) {
 		sentences = append(sentences, c.notes[kind])
 	}

@@ -27,7 +27,9 @@ type propertyChecker struct {
 	traced        *world
 	lapsed, alive *world // nil until a node has been silent: see silence.go
 	silent        map[model.ID]*silence
-	hasExcused    bool // a property or the observer has failed only because of a lease that had ended
+	futures       []future        // the first is the present world
+	excused       map[string]bool // the properties that have failed only because of a lease that had ended
+	leaseDoubt    string          // see doubtAboutLeases
 
 	bytes  [][]byte // the traced states, encoded
 	labels string   // of the agents, in the current state
@@ -51,7 +53,7 @@ func newPropertyChecker(m *machine.Machine, n *network, r *Report) *propertyChec
 	return &propertyChecker{
 		Machine: m, prober: m.Prober(), network: n, result: r,
 		traced: &world{states: make([]any, agents), guesses: make([]string, agents)},
-		silent: map[model.ID]*silence{}, bytes: make([][]byte, agents),
+		silent: map[model.ID]*silence{}, excused: map[string]bool{}, bytes: make([][]byte, agents),
 	}
 }
 
@@ -76,23 +78,16 @@ func (c *propertyChecker) step(r *record, after []byte, choice string) {
 		return
 	}
 	t := transition{record: r, isChange: !bytes.Equal(c.bytes[r.Agent-1], after) || c.isObserved(r.Agent)}
+	c.endSilence(r.Agent)
 	t.before = c.views(c.network.clock - 1)
-	ofRestart := c.endSilence(r.Agent)
-	if ofRestart != nil {
-		t.before.ofRestart = c.view(ofRestart, c.network.clock-1, nil)
-	}
 	old, move := c.traced.states[r.Agent-1], c.move(r, choice)
 	c.setState(r.Agent, after)
 	c.record(r, move)
-	c.applyStep(r, model.Event{Move: move, Agent: r.Agent, Before: old, After: c.traced.states[r.Agent-1]}, ofRestart)
-	if c.result.NotJudged != "" || c.result.Violation != nil {
-		return
+	c.applyStep(r, model.Event{Move: move, Agent: r.Agent, Before: old, After: c.traced.states[r.Agent-1]})
+	if c.result.NotJudged == "" && c.result.Violation == nil {
+		t.after = c.views(c.network.clock)
+		c.evaluate(t)
 	}
-	t.after = c.views(c.network.clock)
-	if ofRestart != nil {
-		t.after.ofRestart = c.view(ofRestart, c.network.clock, nil)
-	}
-	c.evaluate(t)
 }
 
 func (c *propertyChecker) setState(id model.ID, state []byte) {
@@ -211,6 +206,7 @@ func (c *propertyChecker) failed(r *record, property string, err error) {
 func (c *propertyChecker) violated(r *record, property, reason string) {
 	if c.result.Violation == nil {
 		c.result.Violation = &Violation{Property: property, Reason: reason, Place: r.place, Point: r.Point, State: c.labels}
+		c.leaseDoubt = c.doubtAboutLeases()
 	}
 }
 

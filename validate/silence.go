@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
@@ -14,17 +15,20 @@ import (
 
 // A node is silent from the time at which a countdown is due after the last durable step of an
 // incarnation. The model has no such state, and the node's last state can show a lease that has
-// ended. So the checker follows three worlds:
+// ended. So the checker follows several worlds:
 //
 //   - The traced world has only the steps in the traces.
 //   - In the lapsed world, silent nodes also lose their leases when these are due: see lapse.go. They
-//     store nothing new, and no message of theirs is in flight.
-//   - The alive world is the same, except for the nodes whose traces just end. Such a file may be
-//     truncated, so the node makes each whole expiry there, and its messages are delayed.
+//     store nothing new, and no message of theirs is in flight. The observer sees these steps.
+//   - The present world is the same, but its observer has not seen those of nodes that are back.
+//   - The alive world is like the lapsed one, except for the nodes whose traces just end. Such a file
+//     may be truncated, so the node makes each whole expiry there, and its messages are delayed.
 //
-// A property is violated if it fails in the traced world and in the lapsed world. So no invented
-// step causes a violation, and only the end of a lease excuses one. A property that fails only in
-// the alive world is not judged. The same goes for a Sometimes that is reached.
+// A property is violated if it fails in the traced world, and in the lapsed or the present one. So no
+// invented step causes a violation. The present world keeps an invented step from hiding what a
+// restart has lost. It does not count for a property that a lease has made fail before, because its
+// observer can remember that for ever. A property that fails only in the alive world is not judged.
+// The same goes for a Sometimes that is reached.
 
 // silence is the time in which a node has countdowns that are due, and makes no step.
 type silence struct {
@@ -45,36 +49,58 @@ const (
 	mostExpiriesAtOnce = 100
 )
 
+// mostFutures limits the worlds that wait for the return of a silent node. Beyond it, an observer
+// keeps what it has seen of a silence.
+const mostFutures = 32
+
+// future is a world that becomes the present one when some silent nodes have come back. So it has no
+// invented steps of these.
+type future struct {
+	*world
+	without model.IDSet
+}
+
+// present returns the present world.
+func (c *propertyChecker) present() *world { return c.futures[0].world }
+
 // silenceOf returns the silence of an agent, which it begins if necessary.
 func (c *propertyChecker) silenceOf(cur *cursor) *silence {
 	if c.lapsed == nil {
 		c.lapsed, c.alive = c.traced.clone(), c.traced.clone()
+		c.futures = []future{{world: c.traced.clone()}}
 	}
 	id := cur.last.Agent
-	if c.silent[id] == nil {
-		c.silent[id] = &silence{
-			lapse: newLapse(cur.last, cur.after), mayBeAlive: !cur.isKnownToEnd(), hasTick: cur.last.tick > 0,
-			end: slices.MaxFunc(cur.countdowns, byDue).due,
+	if c.silent[id] != nil {
+		return c.silent[id]
+	}
+	isStopped, comesBack := cur.ending()
+	c.silent[id] = &silence{
+		lapse: newLapse(cur.last, cur.after), mayBeAlive: !isStopped && !comesBack, hasTick: cur.last.tick > 0,
+		end: slices.MaxFunc(cur.countdowns, byDue).due,
+	}
+	if comesBack && c.isObserved(id) && len(c.futures) < mostFutures {
+		for _, f := range c.futures {
+			c.futures = append(c.futures, future{f.clone(), f.without.With(id)})
 		}
 	}
 	return c.silent[id]
 }
 
-// isKnownToEnd reports whether the incarnation of the agent's last durable step has stopped
-// cleanly, or the traces have a durable step of the next one.
-func (c *cursor) isKnownToEnd() (isStopped bool) {
+// ending reports whether the incarnation of the agent's last durable step has stopped cleanly, and
+// whether the traces have a durable step of the next one.
+func (c *cursor) ending() (isStopped, comesBack bool) {
 	for _, s := range c.segments {
 		switch {
 		case s.head.Incarnation < c.last.Incarnation:
 		case s.head.Incarnation == c.last.Incarnation:
 			isStopped = s.stopped
 		case s.missing:
-			return isStopped
+			return isStopped, false
 		case s.durable > 0 && s.step(1) != nil:
-			return true
+			return isStopped, true
 		}
 	}
-	return isStopped
+	return isStopped, false
 }
 
 // invention is an expiry that no trace has.
@@ -90,7 +116,7 @@ func (s *silence) invent(step tracelog.Step) (made invention) {
 	var err error
 	made.Outcome, hasChosen, err = s.execute(step, s.alive)
 	if err == nil {
-		made.isWhole, err = s.follow(made.After, s.recurs(step.Action, made.Timing))
+		made.isWhole, err = s.follow(step.Action, made.Outcome)
 	}
 	if err != nil { // whatever the node has in memory can be a lease
 		s.alive = s.restarted(s.traced)
@@ -120,6 +146,11 @@ func (c *propertyChecker) expire(s *silence, action string) model.Timing {
 	id, before, lapsed := step.Agent, c.view(c.alive, c.network.clock-1, nil), s.lapsed
 	made := s.invent(step)
 	worlds := []*world{c.lapsed}
+	for _, f := range c.futures {
+		if !f.without[id] {
+			worlds = append(worlds, f.world)
+		}
+	}
 	if !s.mayBeAlive {
 		worlds = append(worlds, c.alive)
 	}
@@ -182,27 +213,51 @@ func (c *propertyChecker) delay(s *silence, sent []tracelog.Sent) {
 	}
 }
 
-// endSilence precedes a step of an agent. It returns nil unless that is the restart or the wipe which
-// ends a silence. The lapsed state can have gained values in memory, which can hide what that step
-// forgets. So the step is also judged in the world that endSilence returns, which lacks these gains.
-func (c *propertyChecker) endSilence(id model.ID) *world {
+// endSilence precedes a step of an agent. If that ends a silence, it is a restart or a wipe. What the
+// expiries have gained in memory could hide what that step forgets, so the step follows on the traced
+// state, without what they have taken away. In the present world, that does not include what they
+// have sent away, because they have not.
+func (c *propertyChecker) endSilence(id model.ID) {
 	s := c.silent[id]
 	if s == nil {
-		return nil
+		return
 	}
 	delete(c.silent, id)
-	c.lapsed.guesses[id-1], c.alive.guesses[id-1] = "", ""
-	w := c.lapsed.clone()
-	w.states[id-1] = c.traced.states[id-1]
-	if bare, err := s.bare(); err == nil {
-		if state, err := c.adopt(s, bare); err == nil {
-			w.states[id-1] = state
+	isDue := func(f future) bool { return f.without[id] }
+	if slices.ContainsFunc(c.futures, isDue) {
+		c.futures = slices.DeleteFunc(c.futures, func(f future) bool { return !isDue(f) })
+	}
+	for i, f := range c.futures {
+		c.futures[i].without = f.without.Without(id)
+		c.setBare(f.world, s, s.quiet)
+	}
+	c.setBare(c.lapsed, s, s.lapsed)
+	c.setBare(c.alive, s, s.lapsed)
+}
+
+// setBare gives a silent node in a world the result of lapse.bare, or else its traced state.
+func (c *propertyChecker) setBare(w *world, s *silence, lost []byte) {
+	id := s.last.Agent
+	w.states[id-1], w.guesses[id-1] = c.traced.states[id-1], ""
+	bare, err := s.bare(lost)
+	if err != nil {
+		return
+	}
+	if state, err := c.adopt(s, bare); err == nil {
+		w.states[id-1] = state
+	}
+}
+
+// doubtAboutLeases returns a sentence for a violation that may be due to a lease which has not ended,
+// or "".
+func (c *propertyChecker) doubtAboutLeases() string {
+	for _, id := range slices.Sorted(maps.Keys(c.silent)) {
+		if work := c.silent[id].work; len(work) > 0 {
+			return fmt.Sprintf("agent %d is down, so its expiry %q has not happened, which would store a new value: "+
+				"if that expiry ends a lease, let the property ask whether its countdown is Running", id, work[0])
 		}
 	}
-	if len(c.silent) == 0 && !c.hasExcused { // then no lease that has ended is known to show in it
-		w.memory, w.memoryGuess = c.traced.memory, ""
-	}
-	return w
+	return ""
 }
 
 // cause begins the reason why a property is not judged because of the silence.

@@ -3,6 +3,7 @@ package validate
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/longtest"
@@ -377,4 +378,88 @@ func TestAnObserverFollowsALeaseByItsMessages(t *testing.T) {
 	})
 	hasTwo := never(func(v model.View) bool { return model.ObserverOf[int](v) > 1 })
 	checkSilences(t, map[string]silenceCase{"it ends": {agent: model.Of(giver{}), observer: holders, property: hasTwo, want: "holds"}})
+}
+
+// episode is a run in which agents take the lease, ping, stop and restart, 10 ticks apart.
+func episode(t *testing.T, sys *model.System, moves ...string) *Report {
+	sys.Restart = sys.Persistent()
+	r := newRun(t, sys)
+	for i, move := range moves {
+		var verb string
+		var id model.ID
+		if _, err := fmt.Sscan(move, &verb, &id); err != nil {
+			t.Fatal(err)
+		}
+		switch at := float64(10 * i); verb {
+		case "lead": // it stops while its countdowns run
+			r.act(at, id, "take")
+			r.act(at+0.1, id, "ping")
+			r.stop(id)
+		case "restart":
+			r.clock = 1000 + int64(at)*tick
+			r.reincarnate(id, tracelog.Restart)
+		default:
+			r.act(at, id, verb)
+		}
+	}
+	return check(t, sys, r.write())
+}
+
+func TestAnObserverForgetsTheExpiriesOfANodeThatIsBack(t *testing.T) {
+	type takes struct {
+		Last    [4]int // by agent, the term in which it last had the lease
+		IsTwice bool
+	}
+	twice := model.Observe(takes{}, func(m takes, e model.Event) takes {
+		s := e.After.(leasehold)
+		m.IsTwice = m.IsTwice || e.Move.Action == "take" && m.Last[e.Agent] == s.Term
+		if s.Holds {
+			m.Last[e.Agent] = s.Term
+		}
+		return m
+	})
+	forgets := model.Of(renter{ping: campaign, restart: forgetTerm})
+	for _, moves := range [][]string{{"lead 1", "restart 1", "take 1"}, {"lead 2", "lead 3", "lead 1", "restart 1", "take 1", "restart 2"}} {
+		sys := &model.System{Agents: []model.Node{forgets, forgets, forgets}, Observer: twice}
+		sys.Properties = []model.Property{never(func(v model.View) bool { return model.ObserverOf[takes](v).IsTwice })}
+		verdicts(t, episode(t, sys, moves...), Violated)
+	}
+}
+
+func TestAnObserverCountsTheHoldersThroughSeveralOutages(t *testing.T) {
+	agent := model.Of(renter{})
+	holders := model.Observe(0, func(n int, e model.Event) int {
+		before, _ := e.Before.(leasehold) // nil at the beginning
+		switch after := e.After.(leasehold); {
+		case before.Holds == after.Holds:
+			return n
+		case before.Holds:
+			return n - 1
+		}
+		return n + 1
+	})
+	sys := &model.System{Agents: []model.Node{agent, agent}, Observer: holders}
+	sys.Properties = []model.Property{never(func(v model.View) bool { return model.ObserverOf[int](v) > 1 })}
+	verdicts(t, episode(t, sys, "lead 1", "restart 1", "lead 2", "lead 1", "restart 2"), Valid)
+}
+
+func TestARestartLosesWhatAnExpiryWouldHaveSent(t *testing.T) {
+	agent := model.Of(giver{})
+	sys := &model.System{Agents: []model.Node{agent, agent}, Properties: []model.Property{noStep(func(before, after model.View) bool {
+		return first(before).Holds && !first(after).Holds && len(after.InFlight()) == 0
+	})}}
+	verdicts(t, episode(t, sys, "lead 1", "restart 1"), Violated)
+}
+
+func TestALeaseThatEndsWithABid(t *testing.T) {
+	rebids := model.Of(tenured{renter{ping: func(s leasehold) (leasehold, coins) {
+		s.Holds = false
+		return campaign(s)
+	}}})
+	sys := &model.System{Agents: []model.Node{rebids, rebids}, Properties: []model.Property{never(bothHold)}}
+	if r := episode(t, sys, "lead 1", "take 2"); r.Verdict != Violated || !strings.Contains(fmt.Sprint(r.Notes), "ask whether its countdown is Running") {
+		t.Errorf("the report is %+v", r)
+	}
+	sys.Properties = []model.Property{never(func(v model.View) bool { return bothHold(v) && first(v).Ping.Running() })}
+	verdicts(t, episode(t, sys, "lead 1", "take 2"), Valid)
 }

@@ -66,21 +66,28 @@ func (c *propertyChecker) observe(w *world, e model.Event, sent []tracelog.Sent)
 	return c.setMemory(w, next)
 }
 
-// applyStep applies a durable step to all worlds. ofRestart is the result of endSilence. A failure of
-// the observer is judged like that of a property.
-func (c *propertyChecker) applyStep(r *record, e model.Event, ofRestart *world) {
+// applyStep applies a durable step to all worlds. A failure of the observer is judged like that of a
+// property.
+func (c *propertyChecker) applyStep(r *record, e model.Event) {
 	err := c.observe(c.traced, e, r.Sent)
 	if c.lapsed == nil {
 		c.checkObserver(r, err)
 		return
 	}
 	failsLapsed, failsAlive := c.apply(c.lapsed, e, r.Sent) != nil, c.apply(c.alive, e, r.Sent) != nil
-	failsInRestart := ofRestart != nil && c.apply(ofRestart, e, r.Sent) != nil
+	failsPresent := false
+	for i, f := range c.futures { // their observers know this agent only by its traced states
+		f.states[e.Agent-1] = e.After
+		fails := c.observe(f.world, e, r.Sent) != nil
+		if i == 0 {
+			failsPresent = fails && !c.excused[noPanic]
+		}
+	}
 	switch {
-	case err != nil && (failsLapsed || failsInRestart):
+	case err != nil && (failsLapsed || failsPresent):
 		c.checkObserver(r, err)
 	case err != nil:
-		c.hasExcused = true
+		c.excused[noPanic] = true
 		c.traced.memory = c.lapsed.memory
 	case failsLapsed:
 		c.lapsed.memory = c.traced.memory
@@ -112,9 +119,7 @@ func (c *propertyChecker) setMemory(w *world, memory any) error {
 
 // views shows the worlds at one moment. All but traced are nil until a node has been silent.
 type views struct {
-	traced, lapsed, alive model.View
-
-	ofRestart model.View // nil unless the step ends a silence; see endSilence
+	traced, lapsed, present, alive model.View
 
 	// crashed is the traced world in which the nodes have crashed whose traces just end, and whose
 	// leases are over. It is nil if there is no such node.
@@ -128,6 +133,7 @@ func (c *propertyChecker) views(time int) views {
 		return v
 	}
 	v.alive, v.lapsed = c.view(c.alive, time, nil), c.view(c.lapsed, time, nil)
+	v.present = c.view(c.present(), time, nil)
 	var crashed model.IDSet
 	for id, s := range c.silent { //tidy:unordered it is a set
 		if s.isOver && s.mayBeAlive {
