@@ -38,8 +38,8 @@ func Rolling(older, newer model.System, r Rollout) (model.System, error) {
 type Rollout struct {
 	// Outside contains the roles of the stand-ins, as runner.Config.Outside does. They are never
 	// upgraded, and behave as in the newer system from the start. The verdict says so. An old node gets
-	// their messages in its own version. If the search cannot tell that form, or a node could drop
-	// another node's answer to a client, the verdict has the caveat explorer.CaveatOtherVersion.
+	// their messages in its own version. If it cannot take a message whose older form is unknown, or a
+	// node could drop another's answer to a client, the verdict has the caveat explorer.CaveatOtherVersion.
 	Outside []string
 
 	// Added names the new fields of states and messages that are zero in the older version, each

@@ -17,7 +17,8 @@ func (c *values) LookAlike(id model.ID, x, y string) bool {
 		return true
 	}
 	a, b := c.Local(id, x), c.Local(id, y)
-	return a.Crashed == b.Crashed && c.IsSameState(id, a.State, b.State)
+	isHidden := version.IsHidden(a.State) || version.IsHidden(b.State)
+	return a.Crashed == b.Crashed && (isHidden || c.IsSameState(id, a.State, b.State))
 }
 
 // Comparing returns a view that offers IsSameState to model.EachChange.

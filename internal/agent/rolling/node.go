@@ -24,7 +24,8 @@ type node struct {
 	first, newer *side
 
 	actions []model.NodeAction
-	pool    *choice.Pool // nil if neither version makes choices
+	pool    *choice.Pool   // nil if neither version makes choices
+	script  *choice.Script // nil unless the node is from that pool
 }
 
 var _ version.Agent = (*node)(nil)
@@ -48,16 +49,20 @@ func (r *rollout) node(id model.ID) (model.Node, error) {
 	if count := len(model.Countdowns(n)); count > mostCountdowns {
 		return nil, fmt.Errorf("the two versions of %s have %d different countdowns: the maximum is %d", n.name(), count, mostCountdowns)
 	}
-	if choice.PoolOf(n.first.Node) == nil && choice.PoolOf(n.newer.Node) == nil {
+	asksOlderStandIn := !r.messages.isPlain() && r.older.Sys.Has(id) == nil
+	olderChooses := (n.first.isOld || asksOlderStandIn) && choice.PoolOf(r.older.Sys.Node(id)) != nil
+	if !olderChooses && choice.PoolOf(n.newer.Node) == nil {
 		return n, nil
 	}
 	n.pool = choice.NewPool(func(s *choice.Script) any {
-		return r.join(id, states, func(n model.Node) model.Node {
+		instance := r.join(id, states, func(n model.Node) model.Node {
 			if pool := choice.PoolOf(n); pool != nil {
 				return pool.Create(s).(model.Node)
 			}
 			return n
 		})
+		instance.script = s
+		return instance
 	})
 	return n, nil
 }

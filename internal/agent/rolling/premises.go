@@ -22,7 +22,7 @@ func (n *node) Premises(sys *model.System) (clauses []string) {
 	if !n.first.isOld {
 		clauses = []string{fmt.Sprintf("the stand-in %s behaves as in the newer version from the start", n.Role())}
 		if !n.r.messages.isTrivial() {
-			clauses = append(clauses, "a field that only old messages have changes nothing in a stand-in, and is zero where its older version sets none")
+			clauses = append(clauses, "a field that only old messages have changes nothing in a stand-in, and is zero unless its older version tells the value")
 		}
 		return clauses
 	}

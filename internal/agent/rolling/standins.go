@@ -2,6 +2,7 @@ package rolling
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -110,34 +111,52 @@ func (n *node) fromStandIn(m model.Message[any], o occasion) any {
 }
 
 // counterpart returns what the older stand-in sends in place of a message, if the newer type cannot
-// tell. That is its only message on the same occasion that has the same receiver, and looks the same
-// to properties, or else has the same values in the fields that both versions have.
+// tell. That is one of its messages on the same occasion and to the same receiver. It must look the
+// same to properties, or else agree in the views and in the fields that both versions have.
 func (n *node) counterpart(m model.Message[any], o occasion) (body any, isFound bool) {
 	r := n.r
 	common, gaps := r.inOlderType(m.Body)
 	if len(gaps) == 0 && len(r.messages.views) == 0 {
 		return nil, false
 	}
-	var same, alike []any
+	var same, alike, unsure []any
 	for _, candidate := range n.sentByOlder(o, m.To) {
 		old := r.messages.show(candidate)
 		seen := old.Shown
 		if old.Lacks != "" {
 			seen, _ = r.messages.byName(candidate)
 		}
-		if old.Lacks == "" && r.newer.isSameBody(seen, m.Body) {
+		shared, _ := r.inOlderType(seen)
+		switch {
+		case !r.older.isSameBody(shared, common):
+		case old.Lacks != "":
+			unsure = append(unsure, candidate)
+		case r.newer.isSameBody(seen, m.Body):
 			same = append(same, candidate)
-		}
-		if shared, _ := r.inOlderType(seen); r.older.isSameBody(shared, common) {
+		case r.messages.haveSameViews(seen, m.Body):
 			alike = append(alike, candidate)
 		}
 	}
-	for _, candidates := range [][]any{same, alike} {
-		if len(candidates) == 1 {
-			return candidates[0], true
-		}
+	switch {
+	case same != nil:
+		return n.chooseAmong(same)
+	case alike != nil:
+		return n.chooseAmong(alike)
+	case len(unsure) == 1: // with more, nothing says which of them means the same
+		return unsure[0], true
 	}
 	return nil, false
+}
+
+// chooseAmong lets the search try each of some older messages that differ only in fields of their own.
+func (n *node) chooseAmong(bodies []any) (body any, isFound bool) {
+	switch {
+	case len(bodies) == 1:
+		return bodies[0], true
+	case n.script == nil: // one step sends them all, so they are no alternatives
+		return nil, false
+	}
+	return bodies[n.script.Answer(len(bodies), func(i int) string { return "to an old node " + canonical.BriefText(bodies[i]) })], true
 }
 
 // sentByOlder returns the distinct bodies that the older stand-in can send to an agent on an
@@ -177,20 +196,36 @@ func (r *release) isSameBody(a, b any) bool {
 	return bytes.Equal(encode(r.encoders.Body, a), encode(r.encoders.Body, b))
 }
 
+// changesMeaning reports whether a view says that a message in flight means something else after its
+// conversion, which must be possible.
+func (r *rollout) changesMeaning(body any) bool {
+	converted, _ := r.convert(body)
+	older, newer := converted, body
+	if version.IsOld(body) {
+		older, newer = version.Own(body), converted
+	}
+	old := r.messages.show(older)
+	return old.Lacks == "" && !r.messages.haveSameViews(old.Shown, newer)
+}
+
 // OfCall implements version.Agent.
 func (n *node) OfCall(body any) version.Remark {
 	if both, isTwofold := body.(version.Twofold); !isTwofold || !both.IsNew {
 		return version.Remark{}
 	}
 	return version.Remark{IsCaveat: true, Text: fmt.Sprintf("old agents ignore the message %s of the stand-in %s, because they cannot take it (%v), "+
-		"and the search cannot tell which older message they get in its place: give that one a view, unless there is none",
+		"and the search cannot tell which older message they get in its place: unless there is none, give it a view, "+
+		"and keep the fields of the stand-in's state",
 		n.KindOf(body), n.Role(), n.r.misfit(body))}
 }
 
 // OfAnswer implements version.Agent.
 func (n *node) OfAnswer(body any, isAtOnce bool) version.Remark {
-	misfit := n.r.misfit(body)
-	if misfit == nil {
+	harm, why := "drops", n.r.misfit(body)
+	if why == nil && n.r.changesMeaning(body) {
+		harm, why = "misreads", errors.New("it applies no view")
+	}
+	if why == nil {
 		return version.Remark{}
 	}
 	if isAtOnce {
@@ -201,7 +236,7 @@ func (n *node) OfAnswer(body any, isAtOnce bool) version.Remark {
 	if version.IsOld(body) {
 		other = n.r.newer
 	}
-	return version.Remark{IsCaveat: true, Text: fmt.Sprintf("a node of the %s version drops the answer %s if the stand-in %s waits there "+
+	return version.Remark{IsCaveat: true, Text: fmt.Sprintf("a node of the %s version %s the answer %s if the stand-in %s waits there "+
 		"and another node answers (%v): keep the answer the same in both versions, unless only the node that a client has called answers it",
-		other.name, model.MessageKind(body), n.Role(), misfit)}
+		other.name, harm, model.MessageKind(body), n.Role(), why)}
 }

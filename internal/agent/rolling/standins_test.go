@@ -88,6 +88,7 @@ func TestAPlayerHasTheVersionOfItsNode(t *testing.T) {
 		"a choice of the older player": {choosing(short, plain{7}, plain{6}), choosing(other, amount{7}, amount{7}), asAmount, "holds"},
 		"both players can err":         {choosing(short, plain{7}, plain{6}), choosing(other, amount{7}, amount{6}), asAmount, "violated: it gets 7"},
 		"a new kind of call":           {echoing(hello{}), echoing(amount{}), outside, "holds"},
+		"several older answers":        {choosing(inParts(longer{N: 7}, longer{}), longer{7, 0}, longer{7, 1}), short, outside, "violated: it gets 7"},
 		"an anonymous answer": {
 			asking(faceless{7}, faceless{7}, func(p faceless) int { return p.N }),
 			asking(facelessLonger{N: 7}, facelessLonger{7, 1}, func(p facelessLonger) int { return p.N }),
@@ -122,6 +123,25 @@ func calling[M any](request, answer M, answerer model.ID) model.System {
 	return model.System{
 		Agents:     []model.Node{model.Of(node), model.Of(node), model.Named("hook", model.Of(caller))},
 		Properties: []model.Property{model.EachAgent("it is small", func(_ model.ID, n int) error { return failIf(n > 2) })},
+	}
+}
+
+func TestANodeAppliesNoViewToAnAnswer(t *testing.T) {
+	inCents := outside
+	inCents.Views = []scenario.View{{Field: "N", Value: func(p plain) int { return 100 * p.N }}}
+	r := expect(t, rolling(t, calling(plain{}, plain{7}, 2), calling(plain{}, plain{700}, 2), inCents), "holds")
+	if len(r.Caveats) != 2 || !strings.Contains(r.Caveats[0].Text, "misreads the answer plain") {
+		t.Errorf("the caveats are %v, want one for each version", r.Caveats)
+	}
+}
+
+// The older stand-in cannot read the newer one's counter, and so would always answer 1.
+func TestAViewRejectsAnOlderAnswer(t *testing.T) {
+	older, newer := asking(plain{7}, plain{1}, func(p plain) int { return p.N }), asking(amount{7}, amount{7}, func(p amount) int { return p.Amount })
+	viewed := outside
+	viewed.Views = []scenario.View{{Field: "Amount", Value: func(p plain) int { return p.N }}}
+	if r := expect(t, rolling(t, older, newer, viewed), "holds"); len(r.Caveats) != 1 || r.Caveats[0].Kind != explorer.CaveatOtherVersion {
+		t.Errorf("the caveats are %v", r.Caveats)
 	}
 }
 

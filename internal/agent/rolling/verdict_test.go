@@ -47,6 +47,13 @@ func TestAnUpgradeThatChangesNothingIsNoStep(t *testing.T) {
 	}
 }
 
+func TestAnUpgradeOfAnUnreadAgentIsNoStep(t *testing.T) {
+	rises := model.EveryStep("it rises", func(before, after model.View) error { return failIf(before.State(1) == after.State(1)) })
+	older, newer := pair(acting(count1)), pair(acting(count2), rises)
+	older.Agents[1], newer.Agents[1] = model.Of(durable[plain, int]{}), model.Of(durable[longer, int]{})
+	expect(t, rolling(t, older, newer, scenario.Rollout{}), "holds")
+}
+
 // announcing sends a message when it restarts.
 type announcing struct{ durable[counter2, int] }
 

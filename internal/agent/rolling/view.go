@@ -86,6 +86,12 @@ func project(from, to *canonical.Codec, value any) (common any, gaps []canonical
 	return common, gaps
 }
 
+// haveSameViews reports whether two values of the newer type are equal in the fields that have views.
+func (l *lens) haveSameViews(a, b any) bool {
+	x, y := variable(l.newer.Type(), a), variable(l.newer.Type(), b)
+	return !slices.ContainsFunc(l.views, func(v view) bool { return !reflect.DeepEqual(v.fieldOf(x).Interface(), v.fieldOf(y).Interface()) })
+}
+
 // isSupplied reports whether the user has said what the older version has in a field.
 func (l *lens) isSupplied(g canonical.Gap) bool {
 	isViewed := func(v view) bool { return v.path == "" || strings.HasPrefix(g.Path+".", v.path+".") }

@@ -78,6 +78,12 @@ func Seen(v any) any {
 	return o.Shown
 }
 
+// IsHidden reports whether no property can read a value, because Seen panics.
+func IsHidden(v any) bool {
+	o, isOld := v.(Old)
+	return isOld && o.Lacks != ""
+}
+
 // SeenIfWhole is Seen, but returns the value itself in place of a panic.
 func SeenIfWhole(v any) any {
 	if o, isOld := v.(Old); isOld && o.Lacks == "" {
