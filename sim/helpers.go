@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/harness/outcome"
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/sim/internal/search"
 )
 
@@ -66,7 +67,8 @@ func (s *session) startHelper() (*helper, error) {
 
 	// The go command passes its own flags as one word each. They name files that only this process may write.
 	args := slices.DeleteFunc(slices.Clone(os.Args[1:]), func(arg string) bool { return strings.HasPrefix(arg, "-test.") && strings.Contains(arg, "=") })
-	cmd := exec.Command(program, append([]string{"-test.run=" + s.Pattern()}, args...)...)
+	selection := []string{"-test.run=" + s.Pattern(), "-test.skip=" + testcall.Skipped()}
+	cmd := exec.Command(program, append(selection, args...)...)
 	cmd.Dir = startFolder
 	cmd.Env = append(os.Environ(), helperVariable+"="+s.ID(), outcome.SummaryVariable+"=")
 	cmd.ExtraFiles = []*os.File{theirJobs, theirResults}

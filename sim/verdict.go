@@ -114,8 +114,8 @@ func neverHappened(r *search.Report) (list []string) {
 			list = append(list, fmt.Sprintf("%q is never reached", goal))
 		}
 	}
-	for _, s := range r.Subtests {
-		if s.Ended == 0 {
+	for _, s := range r.Subtests.Unfinished() {
+		if s.NeverEnds {
 			list = append(list, fmt.Sprintf("the subtest %q never ends: let a check of Eventually wait for its end", s.Name))
 		}
 	}
@@ -135,8 +135,8 @@ func neverReturned(r *search.Report) (lines []string) {
 			lines = append(lines, fmt.Sprintf("warning: no call of the action %q has returned", a.Name))
 		}
 	}
-	for _, s := range r.Subtests {
-		if s.Ended > 0 && s.CutOff > 0 {
+	for _, s := range r.Subtests.Unfinished() {
+		if !s.NeverEnds {
 			lines = append(lines, fmt.Sprintf("warning: a crash or the end of an execution has cut off %d of %d subtests with the function of %q", s.CutOff, s.CutOff+s.Ended, s.Name))
 		}
 	}

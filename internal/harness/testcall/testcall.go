@@ -112,6 +112,9 @@ func (c Call) Command(word string) string {
 		words = append(words, "-tags", tags)
 	}
 	words = append(words, "-v", "-run", c.Pattern(), fmt.Sprintf("-%s=%s-%s", PathFlag, word, c.ID()))
+	if skipped := Skipped(); skipped != "" { // it can name a subtest that an execution starts
+		words = append(words, "-skip", skipped)
+	}
 	if effort := Effort(0); effort > 0 && bubble.CanSetProcessors() { // it decides how many processors a service sees
 		words = append(words, fmt.Sprintf("-%s=%d", EffortFlag, effort))
 	}
@@ -119,6 +122,14 @@ func (c Call) Command(word string) string {
 		return "CGO_ENABLED=0 " + trace.CommandLine(words...)
 	}
 	return trace.CommandLine(words...)
+}
+
+// Skipped returns the value of the flag -skip of go test.
+func Skipped() string {
+	if f := flag.Lookup("test.skip"); f != nil {
+		return f.Value.String()
+	}
+	return ""
 }
 
 // Package returns the import path of the test's package.

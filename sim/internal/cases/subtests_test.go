@@ -54,6 +54,13 @@ var usesOfTesting = map[string]func(t *testing.T){
 	"endless": func(t *testing.T) {
 		go t.Run("slow", func(*testing.T) { time.Sleep(time.Hour) })
 	},
+	"endless row": func(t *testing.T) {
+		go func() {
+			for _, length := range []time.Duration{0, time.Hour} {
+				t.Run(length.String(), func(*testing.T) { time.Sleep(length) })
+			}
+		}()
+	},
 	"endless parent": func(t *testing.T) {
 		go t.Run("group", func(t *testing.T) {
 			t.Run("sub", failsInParallel)
@@ -158,6 +165,7 @@ func TestSynctestIsRefusedOnlyInTheSimulation(t *testing.T) {
 
 func TestASubtestMustEndInSomeExecution(t *testing.T) {
 	subjectSays(t, "endless in node", nil, false, `the subtest "slow" never ends`)
+	subjectSays(t, "endless row in node", nil, false, `the subtest "1h0m0s" never ends`)
 	subjectSays(t, "endless parent in action", nil, false, `the subtest "group" never ends`, `the subtest "sub" never ends`)
 }
 

@@ -83,7 +83,7 @@ type Report struct {
 	HasTraffic      bool // as in world.Result, in any execution
 	IsLate          bool // it has ended at the Deadline
 
-	Subtests world.Subtests // as in world.Result, summed
+	Subtests Subtests
 
 	// Example is the first of the plans that have actions, and the fewest faults. If there is none, it is the first plan.
 	Example plan.Plan
@@ -225,9 +225,7 @@ func (r *Report) add(j job, result *world.Result, plans *planner) {
 		r.Actions[i] += n
 		r.Returns[i] += result.Returns[i]
 	}
-	for _, s := range result.Subtests {
-		r.Subtests.Add(s)
-	}
+	r.Subtests.add(result.Subtests)
 	r.HasTraffic = r.HasTraffic || result.HasTraffic
 	r.Lost += result.Lost
 	r.GaveUp += result.GaveUp

@@ -72,8 +72,8 @@ type Result struct {
 
 	Lacks []string // the features of Linux that nodes have asked for in vain
 
-	Subtests        Subtests // that nodes have started
-	ChangesRealTest bool     // see bubble.TestUse
+	Subtests        []Subtest // that nodes have started
+	ChangesRealTest bool      // see bubble.TestUse
 
 	// Losses name what power failures have lost, such as "node1 name data/db" or "node2 content log".
 	Losses []string

@@ -3,35 +3,15 @@ package world
 import (
 	"cmp"
 	"runtime"
-	"slices"
 
 	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 )
 
-// Subtest counts the calls of t.Run with one function. Their names do not identify it, because
-// they can differ between executions.
+// Subtest is a call of t.Run on a node.
 type Subtest struct {
-	Function string
-	Ended    int
-	CutOff   int    // by a crash, or by the end of the execution
-	Name     string // of the first that was cut off
-}
-
-// Subtests has one entry for each function, in the order of their first starts.
-type Subtests []Subtest
-
-// Add adds the counts of s to those of its function.
-func (all *Subtests) Add(s Subtest) {
-	i := slices.IndexFunc(*all, func(known Subtest) bool { return known.Function == s.Function })
-	if i < 0 {
-		*all = append(*all, s)
-		return
-	}
-	sum := &(*all)[i]
-	sum.Ended += s.Ended
-	sum.CutOff += s.CutOff
-	sum.Name = cmp.Or(sum.Name, s.Name)
+	Function, Name string
+	HasEnded       bool // otherwise a crash or the end of the execution has cut it off
 }
 
 // noteTestUse adds to the result what the execution has done with package testing.
@@ -42,11 +22,6 @@ func (e *execution) noteTestUse() {
 		e.Refusal = cmp.Or(e.Refusal, kernel.ParallelRefusal)
 	}
 	for _, s := range use.Subtests {
-		function := runtime.FuncForPC(s.Function).Name()
-		if s.HasEnded {
-			e.Subtests.Add(Subtest{Function: function, Ended: 1})
-		} else {
-			e.Subtests.Add(Subtest{Function: function, CutOff: 1, Name: s.Name})
-		}
+		e.Subtests = append(e.Subtests, Subtest{Function: runtime.FuncForPC(s.Function).Name(), Name: s.Name, HasEnded: s.HasEnded})
 	}
 }
