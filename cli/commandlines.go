@@ -70,6 +70,11 @@ func (l commandLines) explore() string {
 	return l.ofSystem("explore", searchFlags())
 }
 
+// own returns the command that runs, with its files and the flags of its system.
+func (l commandLines) own() string {
+	return l.call.Shell(l.call.CommandName(), append(l.call.Words(flags.System(), flags.Faults()), l.call.Args...)...)
+}
+
 // list returns the command that lists the unhandled messages.
 func (l commandLines) list() string { return l.ofSystem("list", flags.Bounds()) }
 

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"maps"
@@ -134,7 +135,7 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 		"markdown": func(w io.Writer) error { return report.Markdown(w, r, sys, text()) },
 		"html": func(w io.Writer) error {
 			config := pageConfig(c, lines.flagsOf(sys))
-			config.Command = lines.explore()
+			config.Command = cmp.Or(lines.explore(), lines.own())
 			html, err := web.HTML(ctx, config, sys, r, report.Verdict(r), text())
 			if err == nil {
 				_, err = w.Write(html)

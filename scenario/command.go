@@ -108,8 +108,10 @@ func shell(words ...string) string {
 // Each command names the test, because nothing else is known to make its system. The test can have
 // changed any part of what an algorithm has made, and no program need have that algorithm.
 func commands(t testing.TB, variant string, r *explorer.Report) string {
-	return "To reproduce it:\n    " + goTest(t) + "\n" + drawing(nameOf(t)+variant, r)
+	return reproducing(t) + "\n" + drawing(nameOf(t)+variant, r)
 }
+
+func reproducing(t testing.TB) string { return "To reproduce it:\n    " + goTest(t) }
 
 // goTest returns a line that runs only a test.
 func goTest(t testing.TB) string {

@@ -80,6 +80,9 @@ func TestASampleMustTestItsProperties(t *testing.T) {
 		if (failure == "") != (c.says == "") || !strings.Contains(failure, c.says) {
 			t.Errorf("%s: want a failure with %q, got:\n%s", name, c.says, failure)
 		}
+		if c.proved != nil && strings.Contains(failure, "caulk explore") {
+			t.Errorf("%s: that command would not search the smaller setting:\n%s", name, failure)
+		}
 	}
 }
 

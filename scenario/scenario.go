@@ -176,8 +176,10 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 			report, failure = stable, ""
 		}
 	}
+	isOfSmaller := false
 	if failure == "" && err == nil {
 		failure = checkExtent(ctx, c, options, report)
+		isOfSmaller = c.Want.Proved != nil
 	}
 	if why := whyStopped(interrupt, limit, c.Options, report); why != "" {
 		failure = strings.TrimSuffix(why+"\n"+failure, "\n")
@@ -190,6 +192,9 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 		return ""
 	}
 	text := printable.Lines(describe(report, &c.System) + failure)
+	if isOfSmaller { // the command caulk would search the system of the case
+		return strings.TrimRight(text, "\n") + "\n" + reproducing(t)
+	}
 	return strings.TrimRight(text, "\n") + "\n" + commands(t, "", report)
 }
 

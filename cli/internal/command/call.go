@@ -34,6 +34,9 @@ type Call struct {
 	warned  []string
 }
 
+// CommandName returns the name of the command that runs.
+func (c *Call) CommandName() string { return c.command.Name }
+
 // Err returns the first error that was recorded.
 func (c *Call) Err() error { return c.err }
 
