@@ -10,6 +10,11 @@ func (c *values) IsSameState(id model.ID, a, b any) bool {
 	return c.states[id-1].Equal(version.SeenIfWhole(a), version.SeenIfWhole(b))
 }
 
+// IsOld reports whether a local state is of the older version of a rolling upgrade.
+func (c *values) IsOld(id model.ID, local string) bool {
+	return version.IsOld(c.Local(id, local).State)
+}
+
 // LookAlike reports whether properties see the same in two local states of an agent. In a rolling
 // upgrade, these can be of different versions.
 func (c *values) LookAlike(id model.ID, x, y string) bool {

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/caulk-go/caulk/internal/agent/version"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -251,7 +250,7 @@ func (t *Table) state(agent int, o *call.Outcome, hash uint32) (uint32, error) {
 	}
 	t.AnyHalted = t.AnyHalted || traits.Halted
 	if t.VersionSteps != nil {
-		a.States[n].IsOld = version.IsOld(t.Caller.Local(model.ID(agent+1), bytes).State)
+		a.States[n].IsOld = t.Caller.IsOld(model.ID(agent+1), bytes)
 	}
 	return uint32(n), nil
 }
