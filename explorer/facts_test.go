@@ -128,7 +128,7 @@ func TestReferenceAgreesWithTheMarks(t *testing.T) {
 			got := reference(s)
 			want := f.counts(got)
 			want.HaltDepth, want.Violations, want.Tested, want.ReadNetwork = got.HaltDepth, got.Violations, got.Tested, got.ReadNetwork // the facts do not tell
-			want.Effects = got.Effects
+			want.Effects, want.Activities = got.Effects, got.Activities
 			compareCounts(t, got, want)
 			if f.ShortestViolation == nil {
 				return
