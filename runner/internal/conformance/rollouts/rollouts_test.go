@@ -1,4 +1,4 @@
-package rolling_test
+package rollouts
 
 import (
 	"context"
@@ -26,6 +26,16 @@ const (
 	gatewayID = model.ID(members + 1)
 	clientID  = model.ID(members + 2)
 )
+
+// agent is an agent without a disk, made of functions.
+type agent[S, M any] struct {
+	receive func(s S, m model.Message[M]) (S, []model.Message[M])
+	actions []model.Action[S, M]
+}
+
+func (agent[S, M]) Fresh(model.ID, []model.ID, int) (s S, _ []model.Message[M]) { return s, nil }
+func (a agent[S, M]) Receive(s S, m model.Message[M]) (S, []model.Message[M])   { return a.receive(s, m) }
+func (a agent[S, M]) Actions() []model.Action[S, M]                             { return a.actions }
 
 // progress says how far a request has come.
 type progress struct {
@@ -221,7 +231,11 @@ func TestRandomRolloutsAgreeWithRealNodes(t *testing.T) {
 		}
 
 		rollout := scenario.Rollout{Outside: []string{"gateway", "client"}, Added: []string{"newParcel.Extra"}}
-		r, err := explorer.Explore(t.Context(), rolling(t, older.system(), newer.system(), rollout), explorer.Options{Workers: 1})
+		sys, err := scenario.Rolling(older.system(), newer.system(), rollout)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := explorer.Explore(t.Context(), sys, explorer.Options{Workers: 1})
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
