@@ -80,9 +80,9 @@ func (c *propertyChecker) judge(p model.Property, q *Property, t transition) ans
 		}
 		return traced
 	}
-	lapsed := c.answer(p, t.before.lapsed, t.after.lapsed)
-	if !lapsed.decides(p) && !c.isDecidedAtPresent(p, t) {
-		c.excused[p.Name] = true
+	lapsed := c.answer(p, *t.before.lapsed, *t.after.lapsed)
+	if !lapsed.decides(p) && !c.isDecidedAtPresent(p, t) && !c.isDecidedWithoutWork(p, t) {
+		c.excuse(q, t.record)
 		unknown := cmp.Or(lapsed.unknown, lapsed.guess, c.whyAliveDiffers(p, t))
 		return answer{applies: traced.applies && p.Kind != model.KindSometimes, unknown: unknown}
 	}
@@ -96,6 +96,33 @@ func (c *propertyChecker) judge(p model.Property, q *Property, t transition) ans
 // isDecidedAtPresent reports whether the present world counts for a property, and decides it.
 func (c *propertyChecker) isDecidedAtPresent(p model.Property, t transition) bool {
 	return !c.excused[p.Name] && c.answer(p, t.before.present, t.after.present).decides(p)
+}
+
+// isDecidedWithoutWork reports whether only work of the silent nodes keeps the lapsed world from
+// deciding a property. The end of a lease can set a flag in memory, but then the loss of that memory
+// ends the lease, too. So it is work if neither what the expiries take away, nor that loss, is enough.
+func (c *propertyChecker) isDecidedWithoutWork(p model.Property, t transition) bool {
+	isDecided := func(stateOf func(*silence) ([]byte, error)) bool {
+		states := map[model.ID]any{}
+		for id, s := range c.silent { //tidy:unordered it fills a map
+			state, err := stateOf(s)
+			if err == nil {
+				states[id], err = c.adopt(s, state)
+			}
+			if err != nil {
+				return false
+			}
+		}
+		return c.answer(p, withStates(t.before.lapsed, states), withStates(t.after.lapsed, states)).decides(p)
+	}
+	return isDecided(func(s *silence) ([]byte, error) { return s.bare(s.lapsed) }) &&
+		isDecided(func(s *silence) ([]byte, error) { return s.restarted(s.lapsed), nil })
+}
+
+// excuse records that only ended leases keep a step from deciding a property.
+func (c *propertyChecker) excuse(q *Property, r *record) {
+	c.excused[q.Name] = true
+	q.Assumes = cmp.Or(q.Assumes, c.assumption(r))
 }
 
 // whyAliveDiffers returns why a property is not judged although nothing has decided it: a node whose
@@ -181,7 +208,7 @@ func (c *propertyChecker) conclude() {
 		case isOfWholeRuns(p):
 			q.NotJudged = "a run can go on after the end of its traces"
 		case q.Verdict == "violated", q.Verdict == "reached":
-			q.NotJudged = ""
+			q.NotJudged, q.Assumes = "", ""
 		case q.NotJudged != "":
 			q.Verdict = notJudged
 		case q.Verdict == notJudged:

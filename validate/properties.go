@@ -29,6 +29,7 @@ type propertyChecker struct {
 	silent        map[model.ID]*silence
 	futures       []future        // the first is the present world
 	excused       map[string]bool // the properties that have failed only because of a lease that had ended
+	counted       []countedExpiry // in the order of their first time
 	leaseDoubt    string          // see doubtAboutLeases
 
 	bytes  [][]byte // the traced states, encoded

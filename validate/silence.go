@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -28,7 +29,8 @@ import (
 // invented step causes a violation. The present world keeps an invented step from hiding what a
 // restart has lost. It does not count for a property that a lease has made fail before, because its
 // observer can remember that for ever. A property that fails only in the alive world is not judged.
-// The same goes for a Sometimes that is reached.
+// The same goes for a Sometimes that is reached. A failure that only the lapsed world removes is named
+// in the report.
 
 // silence is the time in which a node has countdowns that are due, and makes no step.
 type silence struct {
@@ -155,6 +157,10 @@ func (c *propertyChecker) expire(s *silence, action string) model.Timing {
 		worlds = append(worlds, c.alive)
 	}
 	c.addGuess(c.lapsed, id, made.guess)
+	isSeen := made.isWhole && len(made.Sent) > 0 && c.isObserved(id)
+	if isSeen || !bytes.Equal(lapsed, s.lapsed) {
+		c.noteCounted(id, action)
+	}
 	for _, w := range worlds {
 		switch {
 		case made.isWhole: // an observer can follow a lease by its messages
@@ -258,6 +264,34 @@ func (c *propertyChecker) doubtAboutLeases() string {
 		}
 	}
 	return ""
+}
+
+// countedExpiry is an expiry that has changed the lapsed world.
+type countedExpiry struct {
+	agent  model.ID
+	action string
+}
+
+func (c *propertyChecker) noteCounted(id model.ID, action string) {
+	if e := (countedExpiry{id, action}); !slices.Contains(c.counted, e) {
+		c.counted = append(c.counted, e)
+	}
+}
+
+// assumption returns Property.Assumes for a step. No rule can tell a lease from other data that an
+// expiry clears, so the user must be able to. A node that is back can still matter to an observer.
+func (c *propertyChecker) assumption(r *record) string {
+	var expiries []string
+	for _, e := range c.counted {
+		if c.silent[e.agent] != nil || c.isObserved(e.agent) || e.agent == r.Agent {
+			expiries = append(expiries, fmt.Sprintf("%q of agent %d", e.action, e.agent))
+		}
+	}
+	if expiries == nil {
+		expiries = []string{"one of a node that was down"}
+	}
+	return fmt.Sprintf("at step %d of agent %d (%s), expiries count that were due, but that no trace has: %s",
+		r.Seq, r.Agent, r.place, printable.Enumerate(expiries, "and"))
 }
 
 // cause begins the reason why a property is not judged because of the silence.

@@ -463,3 +463,41 @@ func TestALeaseThatEndsWithABid(t *testing.T) {
 	sys.Properties = []model.Property{never(func(v model.View) bool { return bothHold(v) && first(v).Ping.Running() })}
 	verdicts(t, episode(t, sys, "lead 1", "take 2"), Valid)
 }
+
+func TestWorkInMemoryExcusesNothing(t *testing.T) {
+	forgetsAll := func(leasehold) leasehold { return leasehold{} }
+	applies := model.Of(tenured{renter{ping: campaignOnce, persist: forgetsAll}})
+	isAhead := func(_, after model.View) bool { return second(after).Term > first(after).Term }
+	bothHoldUnflagged := func(v model.View) bool { return bothHold(v) && first(v).Term == 1 }
+	checkSilences(t, map[string]silenceCase{
+		"a timer would apply an entry": {agent: applies, pings: true, property: noStep(isAhead), then: []string{"take"}, want: "violated"},
+		"a flag ends the lease":        {agent: applies, pings: true, property: never(bothHoldUnflagged), want: "holds"},
+	})
+}
+
+func TestAnExpiryThatChangesAResultIsNamed(t *testing.T) {
+	clears := model.Of(renter{ping: func(s leasehold) (leasehold, coins) { return forgetTerm(s), nil }})
+	asserts := model.Observe(0, func(holders int, e model.Event) int {
+		if e.After.(leasehold).Holds {
+			holders |= int(e.Agent)
+		} else {
+			holders &^= int(e.Agent)
+		}
+		if holders == 3 {
+			panic("both hold it")
+		}
+		return holders
+	})
+	sys := &model.System{Agents: []model.Node{clears, clears}, Observer: asserts}
+	sys.Properties = []model.Property{never(haveOneTerm), model.Always("other", func(model.View) error { return nil })}
+	r := episode(t, sys, "lead 1", "take 2")
+	verdicts(t, r, Valid)
+	for _, clause := range []string{r.Properties[0].Assumes, r.ObserverAssumes} {
+		if !strings.HasPrefix(clause, "at step 2 of agent 2 ") || !strings.Contains(clause, `"ping ends" of agent 1`) {
+			t.Errorf("the report assumes %q", clause)
+		}
+	}
+	if clause := r.Properties[1].Assumes; clause != "" {
+		t.Errorf("a property that never fails assumes %q", clause)
+	}
+}

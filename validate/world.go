@@ -88,6 +88,7 @@ func (c *propertyChecker) applyStep(r *record, e model.Event) {
 		c.checkObserver(r, err)
 	case err != nil:
 		c.excused[noPanic] = true
+		c.result.ObserverAssumes = cmp.Or(c.result.ObserverAssumes, c.assumption(r))
 		c.traced.memory = c.lapsed.memory
 	case failsLapsed:
 		c.lapsed.memory = c.traced.memory
@@ -119,7 +120,8 @@ func (c *propertyChecker) setMemory(w *world, memory any) error {
 
 // views shows the worlds at one moment. All but traced are nil until a node has been silent.
 type views struct {
-	traced, lapsed, present, alive model.View
+	traced, present, alive model.View
+	lapsed                 *stepper.View
 
 	// crashed is the traced world in which the nodes have crashed whose traces just end, and whose
 	// leases are over. It is nil if there is no such node.
@@ -132,7 +134,7 @@ func (c *propertyChecker) views(time int) views {
 	if c.alive == nil {
 		return v
 	}
-	v.alive, v.lapsed = c.view(c.alive, time, nil), c.view(c.lapsed, time, nil)
+	v.alive, v.lapsed = c.view(c.alive, time, nil), new(c.view(c.lapsed, time, nil))
 	v.present = c.view(c.present(), time, nil)
 	var crashed model.IDSet
 	for id, s := range c.silent { //tidy:unordered it is a set
@@ -144,6 +146,19 @@ func (c *propertyChecker) views(time int) views {
 		v.crashed = c.view(c.traced, time, crashed)
 	}
 	return v
+}
+
+// withStates returns a view in which some agents have other states.
+func withStates(v *stepper.View, states map[model.ID]any) stepper.View {
+	other := *v
+	other.Local = func(id model.ID) model.Local {
+		local := v.Local(id)
+		if state, isOther := states[id]; isOther {
+			local.State = state
+		}
+		return local
+	}
+	return other
 }
 
 // lack records that a property has read what no trace shows, unless the reason is empty.

@@ -180,7 +180,7 @@ func groundsOfValidation(text []byte) (lines []string, err error) {
 	if r.NotJudged != "" {
 		lines = append(lines, "not all properties were evaluated to the end: "+printable.Line(r.NotJudged))
 	}
-	return append(lines, unjudgedLines(r)...), nil
+	return slices.Concat(lines, unjudgedLines(r), assumedLines(r)), nil
 }
 
 // story returns the stored story, or else one with only the moves.

@@ -141,7 +141,7 @@ func writeTraces(p *terminal.Page, r *validate.Report, sys *model.System) {
 		rows = append(rows, []string{printable.Line(q.Name), q.Kind, q.Verdict, p.Paint(terminal.Faint, "tested after "+plural(q.Tested, "step"))})
 	}
 	p.Table("llll", rows)
-	for _, line := range unjudgedLines(r) {
+	for _, line := range append(unjudgedLines(r), assumedLines(r)...) {
 		p.Wrap(line, 2)
 	}
 	if r.NotJudged != "" {
@@ -237,8 +237,8 @@ func writeValidity(p *terminal.Page, r *validate.Report, sys *model.System) {
 		writeDetails(p, v.Reason)
 		p.Line("%s: %s: %s", p.Paint(terminal.Red, string(r.Verdict)), printable.Line(v.Property), printable.Line(printable.FirstLine(v.Reason)))
 		p.Wrap(fmt.Sprintf("after step %d of %s, incarnation %d: %s", v.Seq, nameOf(sys, v.Agent), v.Incarnation, v.Place), 2)
-	case uncheckedText(r, sys) != "":
-		p.Line("%s: a behaviour of the model, in all %s%s", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"), uncheckedText(r, sys))
+	case uncheckedText(r, sys)+leaseText(r) != "":
+		p.Line("%s: a behaviour of the model, in all %s%s", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"), uncheckedText(r, sys)+leaseText(r))
 	default:
 		p.Line("%s: a behaviour of the model, in all %s", p.Paint(terminal.Green, string(r.Verdict)), plural(r.Steps, "step"))
 	}
@@ -271,6 +271,31 @@ func uncheckedText(r *validate.Report, sys *model.System) (text string) {
 		text += "; not judged: " + printable.Enumerate(names, "and")
 	}
 	return text
+}
+
+// leaseText returns the clause for a verdict that rests on expiries which no trace has, or "".
+func leaseText(r *validate.Report) string {
+	if assumedLines(r) == nil {
+		return ""
+	}
+	return "; assuming that the expiries named above only end leases"
+}
+
+// assumedLines says of each property what has kept the recorded steps from deciding it.
+func assumedLines(r *validate.Report) (lines []string) {
+	for _, q := range r.Properties {
+		outcome := "would be violated"
+		if q.Kind == model.KindSometimes.String() {
+			outcome = "would be reached"
+		}
+		if q.Assumes != "" {
+			lines = append(lines, printable.Line(fmt.Sprintf(`"%s" %s, but %s`, q.Name, outcome, q.Assumes)))
+		}
+	}
+	if r.ObserverAssumes != "" {
+		lines = append(lines, printable.Line("the observer would panic, but "+r.ObserverAssumes))
+	}
+	return lines
 }
 
 // unjudgedLines says of each property why it is not judged, unless the reason holds for all.

@@ -49,3 +49,17 @@ func TestAValidVerdictPointsToItsNotes(t *testing.T) {
 		t.Errorf("the page is\n%s", &page)
 	}
 }
+
+func TestAValidVerdictNamesTheExpiriesThatItAssumes(t *testing.T) {
+	var page terminal.Page
+	excused := validate.Property{Name: "one holder", Kind: "always", Verdict: "holds", Assumes: "an expiry counts"}
+	r := &validate.Report{Verdict: validate.Valid, Steps: 7, Properties: []validate.Property{excused}}
+	WriteValidation(&page, r, &model.System{Properties: []model.Property{{Name: excused.Name}}})
+	const want = `  "one holder" would be violated, but an expiry counts
+
+valid: a behaviour of the model, in all 7 steps; assuming that the expiries named above only end leases
+`
+	if !strings.HasSuffix(page.String(), want) {
+		t.Errorf("the page is\n%s", &page)
+	}
+}
