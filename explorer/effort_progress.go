@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"time"
 
@@ -36,9 +37,11 @@ func (w watch) show(p search.Progress) {
 }
 
 func (w watch) progress(p search.Progress) Progress {
+	spent := float64(w.spent())
 	return Progress{
 		States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: memory.InUse(), Elapsed: time.Since(w.started),
-		Step: w.step, Spent: min(1, float64(w.spent())/float64(w.question.Limit)), Violated: p.Violated,
+		Step: w.step, Spent: min(1, spent/float64(w.question.Limit)), Violated: p.Violated,
+		EffortSpent: math.Ceil(100*spent/float64(w.question.Work)) / 100,
 	}
 }
 

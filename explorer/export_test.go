@@ -1,6 +1,7 @@
 package explorer
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -58,7 +59,7 @@ func ExploreWithWork(ctx context.Context, sys model.System, o Options, work int6
 }
 
 func spenderWith(ctx context.Context, sys *model.System, o Options, unit search.Work, only []string) (*spender, error) {
-	o.Effort, o.HandlerTime, o.Workers = max(1, o.Effort), call.DefaultLimit, max(1, o.Workers)
+	o.Effort, o.HandlerTime, o.Workers = max(1, o.Effort), cmp.Or(o.HandlerTime, call.DefaultLimit), max(1, o.Workers)
 	depth := o.Depth
 	o.Depth = nil
 	x, err := newSpender(sweeps.Scope(ctx), sys, o, unit)
@@ -147,6 +148,11 @@ func ExploreWithFewShifts(ctx context.Context, sys model.System, o Options) (*Re
 // ExploreTwinsWithWork is ExploreTwins with another amount of work.
 func ExploreTwinsWithWork(ctx context.Context, broken, fixed Twin, work int64) (*TwinsReport, error) {
 	return exploreTwins(ctx, broken, fixed, Options{Effort: 1, Workers: 1}.withDefaults(), search.Work(work), onlyCopies)
+}
+
+// ExploreTwinsWith is ExploreTwinsWithWork with options.
+func ExploreTwinsWith(ctx context.Context, broken, fixed Twin, o Options, work int64) (*TwinsReport, error) {
+	return exploreTwins(ctx, broken, fixed, o.withDefaults(), search.Work(work), onlyCopies)
 }
 
 // ExploreCopies is Explore without the runs as plain Go.

@@ -149,9 +149,14 @@ type Progress struct {
 	Elapsed  time.Duration
 
 	// Step says what a search with an effort is doing, such as "smaller settings"; otherwise it is empty. States, Depth and
-	// Frontier then belong to its current search. Spent is the share of the effort that is used, from 0 to 1.
+	// Frontier then belong to its current search. Spent is the share that is used of the most work that the
+	// effort can take, from 0 to 1. With an Aim, that can be three times the effort.
 	Step  string
 	Spent float64
+
+	// EffortSpent is the share of Options.Effort that is used, as in Effort.Spent of the report. It
+	// can exceed 1. Each twin counts from 0.
+	EffortSpent float64
 
 	// Growing says what keeps growing, so that the search may never end. It is set once when the search has found a loop
 	// in which messages pile up. Before that, it can be set once for a suspicion, such as a growing field.

@@ -89,6 +89,13 @@ TestBig: "one leader" is violated; the path follows when the search has ended, o
 	}
 }
 
+func TestProgressCountsInEfforts(t *testing.T) {
+	got := progressText(explorer.Progress{Step: "hunting", Spent: 0.3, EffortSpent: 0.9, Elapsed: time.Minute})
+	if want := "still searching after 1m0s: 90% of the effort, hunting"; got != want {
+		t.Errorf("%q, not %q", got, want)
+	}
+}
+
 // scribe writes a word of 100 letters, in slow steps. Each shorter path has other states, so shortening takes hours.
 type scribe struct{}
 

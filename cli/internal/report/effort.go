@@ -23,4 +23,4 @@ func writeStall(p *terminal.Page, s explorer.Stall, sys *model.System) {
 	}
 }
 
-func percent(share float64) string { return fmt.Sprintf("%.0f%%", math.Round(100*min(1, share))) }
+func percent(share float64) string { return fmt.Sprintf("%.0f%%", math.Round(100*share)) }

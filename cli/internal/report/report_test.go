@@ -303,3 +303,10 @@ func TestProgress(t *testing.T) {
 		t.Errorf("%q, not %q", got, want)
 	}
 }
+
+func TestProgressOfAnEffort(t *testing.T) {
+	got := Progress(explorer.Progress{Step: "hunting", Spent: 0.5, EffortSpent: 1.5, States: 7, Elapsed: 2 * time.Second})
+	if want := "2s: 150% of the effort, hunting, 7 states, 0 kB"; got != want {
+		t.Errorf("%q, not %q", got, want)
+	}
+}
