@@ -14,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/knob"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -171,6 +172,9 @@ func showProgress(c *command.Call, o *explorer.Options, advice string) *terminal
 		}
 		if progress.Violated != "" {
 			meter.Note(fmt.Sprintf("Note: %q is violated. The path follows when the search has ended, or after an interrupt.", progress.Violated))
+		}
+		if progress.Broken != nil {
+			meter.Note("Note: " + wording.BrokenTwin(progress.Broken.Violation) + ".")
 		}
 		if progress.Slow != "" {
 			meter.Note("Note: " + knob.Command.Own(progress.Slow))

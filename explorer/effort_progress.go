@@ -52,6 +52,20 @@ func (w watch) showViolation(p search.Progress) {
 	}
 }
 
+// showBroken passes the report of a broken twin to Options.Progress. It must have a violation.
+func (x *spender) showBroken(r *Report, spent search.Work) {
+	if x.opts.Progress == nil {
+		return
+	}
+	// The receiver can keep the report, so markFix must not change it.
+	kept := *r
+	kept.Violation = new(*r.Violation)
+	w := watch{spender: x, step: "the report", spent: func() search.Work { return spent }}
+	p := w.progress(search.Progress{States: r.States, Depth: r.Depth})
+	p.Broken = &kept
+	x.opts.Progress(p)
+}
+
 // checkPace warns once if the effort is slow. It runs before each call of user code, because a search checks its limits
 // only after hundreds of calls, and those can take minutes.
 func (w watch) checkPace() {

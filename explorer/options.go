@@ -166,6 +166,11 @@ type Progress struct {
 	// path or builds the report. It is set at most once for each search of the system.
 	Violated string
 
+	// Broken is the report of the broken twin. ExploreTwins sets it once, if that twin has a
+	// violation, before the fixed twin begins. It lacks the mark of the fix, and must not be changed.
+	// The later calls are about the fixed twin, whose Elapsed begins at 0.
+	Broken *Report
+
 	// Slow says how long an effort will take, and what to do, if that is several times its usual time. It is set at most
 	// once, after ten seconds or more. Without Options.Progress, Explore writes it to standard error.
 	Slow string

@@ -51,3 +51,30 @@ func TestProgressCountsAsTheReportDoes(t *testing.T) {
 		}
 	})
 }
+
+func TestProgressOfTwins(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var announced []explorer.Progress
+		var last explorer.Progress
+		o := withSlowProgress(explorer.Options{Effort: 1, Aim: explorer.AimAtHolds}, func(p explorer.Progress) {
+			last = p
+			if p.Broken != nil {
+				announced = append(announced, p)
+			}
+		})
+		broken := explorer.Twin{System: neverEnding(100)}
+		fixed := explorer.Twin{System: neverEnding(math.MaxInt)}
+		r, err := explorer.ExploreTwinsWith(t.Context(), broken, fixed, o, littleWork)
+		if err != nil || len(announced) != 1 {
+			t.Fatalf("%d announcements, and the error %v", len(announced), err)
+		}
+		p := announced[0]
+		if p.Broken.Violation.Moves != r.Broken.Violation.Moves || p.EffortSpent != r.Broken.Effort.Spent {
+			t.Errorf("the broken twin has spent %v, and its progress is %+v", r.Broken.Effort.Spent, p)
+		}
+		// The progress can be ahead, because the report does not count the comparison of the twins.
+		if last.Broken != nil || last.EffortSpent < r.Fixed.Effort.Spent-0.2 {
+			t.Errorf("the fixed twin has spent %v, and its progress is %+v", r.Fixed.Effort.Spent, last)
+		}
+	})
+}

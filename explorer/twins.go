@@ -98,6 +98,7 @@ func exploreTwins(ctx context.Context, broken, fixed Twin, o Options, unit searc
 	if r.Broken.Violation == nil {
 		return r, nil
 	}
+	ofBroken.showBroken(r.Broken, bug.Spent)
 	if err := r.addFixed(ofBroken, ofFixed, bug, mode); err != nil {
 		return nil, err
 	}

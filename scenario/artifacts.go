@@ -38,22 +38,27 @@ func record(t *testing.T, prefix, name string, sys *model.System, r *explorer.Re
 	}
 	t.Cleanup(func() {
 		t.Helper()
-		dir := t.ArtifactDir()
-		files, err := artifacts(filepath.Join(dir, prefix+pathFile), name, sys, r, failure)
-		for _, file := range slices.Sorted(maps.Keys(files)) {
-			o.Files = append(o.Files, prefix+file)
-			err = errors.Join(err, writeArtifact(t, prefix+file, files[file]))
-		}
-		if files[pageFile] != nil {
-			o.Picture, o.Page = prefix+sequenceFile, prefix+pageFile
-		}
-		err = errors.Join(err, writeArtifact(t, prefix+outcome.File, o.JSON()))
+		files, err := writeArtifacts(t, prefix, o, sys, r, failure)
 		if err != nil {
 			t.Error(printable.Lines(err.Error()))
 			return
 		}
-		t.Logf("The folder %s has %s.", dir, printable.Enumerate(o.Files, "and"))
+		t.Logf("The folder %s has %s.", t.ArtifactDir(), printable.Enumerate(files, "and"))
 	})
+}
+
+// writeArtifacts writes the files of a search and then its outcome, in place of any earlier ones. It
+// returns the names that the outcome lists.
+func writeArtifacts(t *testing.T, prefix string, o outcome.Outcome, sys *model.System, r *explorer.Report, failure string) ([]string, error) {
+	files, err := artifacts(filepath.Join(t.ArtifactDir(), prefix+pathFile), o.Test, sys, r, failure)
+	for _, file := range slices.Sorted(maps.Keys(files)) {
+		o.Files = append(o.Files, prefix+file)
+		err = errors.Join(err, writeArtifact(t, prefix+file, files[file]))
+	}
+	if files[pageFile] != nil {
+		o.Picture, o.Page = prefix+sequenceFile, prefix+pageFile
+	}
+	return o.Files, errors.Join(err, writeArtifact(t, prefix+outcome.File, o.JSON()))
 }
 
 // replays counts those that are recorded, because a test can have several.

@@ -96,6 +96,17 @@ func TestProgressCountsInEfforts(t *testing.T) {
 	}
 }
 
+func TestTheFixedTwinHasItsOwnPauses(t *testing.T) {
+	var out strings.Builder
+	progress := withProgress(explorer.Options{Effort: 1}, &out, "TestFix").Progress
+	progress(explorer.Progress{Elapsed: time.Minute})
+	progress(explorer.Progress{Elapsed: time.Minute, Broken: &explorer.Report{Violation: &explorer.Violation{}}})
+	progress(explorer.Progress{Elapsed: firstProgress})
+	if got := out.String(); !strings.Contains(got, "begins.\nTestFix: still searching after 5s") {
+		t.Errorf("it writes:\n%s", got)
+	}
+}
+
 // scribe writes a word of 100 letters, in slow steps. Each shorter path has other states, so shortening takes hours.
 type scribe struct{}
 

@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/knob"
+	"github.com/caulk-go/caulk/internal/show/wording"
 )
 
 // A long search writes a line after firstProgress. The pauses then double, up to longestPause, so that a log stays short.
@@ -28,6 +29,11 @@ func withProgress(o explorer.Options, w io.Writer, test string) explorer.Options
 		}
 		if own != nil {
 			own(p)
+			return
+		}
+		if p.Broken != nil {
+			say(wording.BrokenTwin(p.Broken.Violation))
+			next = firstProgress // the fixed twin has its own clock
 			return
 		}
 		if p.Elapsed >= next {

@@ -30,6 +30,7 @@ type Twins struct {
 
 // RunTwins runs each pair as a parallel subtest, as Run does; see explorer.ExploreTwins. The broken twin must have a violation, and the
 // fixed twin must pass Want.NoViolation. With -artifacts, the names of the broken twin's files begin with "broken-".
+// They are written, and its violation is named on standard error, before the fixed twin begins.
 // With -v, it prints the path of the broken twin, and marks the first move that the fix changes. Then
 // a line says where the fix is proved:
 //
@@ -55,6 +56,9 @@ func RunTwins(t *testing.T, pairs []Twins) {
 
 // brokenVariant follows the name of a pair, to name its broken twin on the command line. The name alone means the fixed twin.
 const brokenVariant = "/broken"
+
+// brokenPrefix begins the names of the broken twin's artifacts.
+const brokenPrefix = "broken-"
 
 // runCommand is the function runCommand for the twin that the command line names.
 func (pair Twins) runCommand(t *testing.T) {
@@ -89,6 +93,7 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 	pair.Broken.Property = cmp.Or(pair.Property, pair.Broken.Property)
 	ctx, options, limit, cancel := limited(interrupt, t, withDiagrams(pair.Options), left)
 	defer cancel()
+	options.Progress = pair.savingBroken(t, options.Progress)
 	r, err := explorer.ExploreTwins(ctx, pair.Broken, pair.Fixed, options)
 	if err != nil {
 		failure := "the search returned an error: " + err.Error()
@@ -100,14 +105,8 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 		return "The broken twin: " + describe(r.Broken, &pair.Broken.System) + "The fixed twin: " + describe(r.Fixed, &pair.Fixed.System) + why
 	}
 	v := r.Broken.Violation
-	failure := ""
-	switch {
-	case v == nil:
-		failure = "The broken twin must have a violation with a path: raise Options.Effort, or check that it has the bug."
-	case pair.Property != "" && v.Property != pair.Property:
-		failure = fmt.Sprintf("The broken twin violates %q, want %q.", v.Property, pair.Property)
-	}
-	record(t, "broken-", nameOf(t)+brokenVariant, &pair.Broken.System, r.Broken, failure)
+	failure := pair.failureOfBroken(v)
+	record(t, brokenPrefix, nameOf(t)+brokenVariant, &pair.Broken.System, r.Broken, failure)
 	if failure != "" {
 		return describe(r.Broken, &pair.Broken.System) + failure + "\n" + commands(t, brokenVariant, r.Broken)
 	}
@@ -135,6 +134,35 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 	t.Log(wording.Twins(r))
 	logResult(t, r.Fixed, &pair.Fixed.System)
 	return ""
+}
+
+// failureOfBroken returns why the broken twin fails the test, or "". Its violation can be nil.
+func (pair Twins) failureOfBroken(v *explorer.Violation) string {
+	switch {
+	case v == nil:
+		return "The broken twin must have a violation with a path: raise Options.Effort, or check that it has the bug."
+	case pair.Property != "" && v.Property != pair.Property:
+		return fmt.Sprintf("The broken twin violates %q, want %q.", v.Property, pair.Property)
+	}
+	return ""
+}
+
+// savingBroken returns a Progress that also writes the artifacts of the broken twin, so that a test
+// has them even if it is killed during the fixed twin. It leaves the summary to record, which writes
+// the files again with the mark of the fix.
+func (pair Twins) savingBroken(t *testing.T, progress func(explorer.Progress)) func(explorer.Progress) {
+	if !outcome.IsWanted() {
+		return progress
+	}
+	name := nameOf(t) + brokenVariant
+	return func(p explorer.Progress) {
+		if r := p.Broken; r != nil {
+			failure := pair.failureOfBroken(r.Violation)
+			// A folder that cannot be written is reported by record, and once is enough.
+			_, _ = writeArtifacts(t, brokenPrefix, outcomeOf(name, r, failure), &pair.Broken.System, r, failure)
+		}
+		progress(p)
+	}
 }
 
 // proofCure says what to do if the fix of a violation is not proved.

@@ -2,6 +2,11 @@ package scenario
 
 import (
 	"errors"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -104,4 +109,46 @@ func TestNothingProvesAFixOfPlainGo(t *testing.T) {
 	pair.MustProve = true
 	wantFailure(t, "a proof", checkTwins(t.Context(), t, pair, time.Minute), "a sample, which can prove nothing\n")
 	wantFailure(t, "the cure", checkTwins(t.Context(), t, pair, time.Minute), "Remove MustProve.")
+}
+
+// The test runs itself as another process, which the fixed twin ends at once, or lets pass.
+func TestTheBrokenTwinOutlivesItsTest(t *testing.T) {
+	const variable = "CAULK_TEST_ENDING"
+	if ending := os.Getenv(variable); ending != "" {
+		fixed := stopsAt(1)
+		fixed.System.Properties = append(fixed.System.Properties, model.Always("alive", func(model.View) error {
+			if ending == "exit" {
+				os.Exit(2)
+			}
+			return nil
+		}))
+		RunTwins(t, []Twins{{Name: "pair", Broken: stopsAt(2), Fixed: fixed}})
+		return
+	}
+	for ending, summaries := range map[string]int{"exit": 0, "pass": 1} {
+		dir := t.TempDir()
+		summary := filepath.Join(dir, "summary.md")
+		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-test.artifacts", "-test.outputdir="+dir)
+		cmd.Env = append(cmd.Environ(), variable+"="+ending, "CAULK_SUMMARY="+summary)
+		out, _ := cmd.CombinedOutput() // one ending fails
+		if strings.Count(string(out), `/pair: the broken twin violates "below" after 2 moves;`) != 1 {
+			t.Errorf("%s: the violation is not announced once:\n%s", ending, out)
+		}
+		files := map[string]string{}
+		_ = filepath.WalkDir(dir, func(name string, _ fs.DirEntry, err error) error {
+			text, _ := os.ReadFile(name)
+			files[filepath.Base(name)] = string(text)
+			return err
+		})
+		isMissing := func(file string) bool { return files["broken-"+file] == "" }
+		if slices.ContainsFunc([]string{"outcome.json", "report.json", pathFile, pageFile}, isMissing) {
+			t.Errorf("%s: a file of the broken twin is missing:\n%s", ending, out)
+		}
+		if got := strings.Count(files["summary.md"], "/pair/broken\n"); got != summaries {
+			t.Errorf("%s: the summary has the broken twin %d times, want %d", ending, got, summaries)
+		}
+		if hasMark := strings.Contains(files["broken-report.txt"], "the fix "); hasMark != (ending == "pass") {
+			t.Errorf("%s: the report is:\n%s", ending, files["broken-report.txt"])
+		}
+	}
 }
