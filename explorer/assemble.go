@@ -14,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/sys/deadline"
 	"github.com/caulk-go/caulk/internal/sys/memory"
 	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
@@ -161,6 +162,7 @@ func (r *reporter) addBounds(report *Report) {
 	}
 	if r.found.EndedBy != "" {
 		b := Bound{Name: r.found.EndedBy, Limit: r.limit(), Cut: r.Left, OfMachine: r.found.EndedBy == BoundMemory && r.MaxMemory == 0}
+		b.IsDeadline = b.Name == BoundInterrupted && deadline.HasEnded(r.Ctx)
 		report.Bounds = append(report.Bounds, b)
 		report.Notes = append(report.Notes, advice.Growth(r.Search)...)
 		report.Endless = report.Endless || r.IsEndless()

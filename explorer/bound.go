@@ -14,6 +14,10 @@ type Bound struct {
 
 	// OfMachine reports that a limit of memory is not Options.MaxMemory, but what the machine or container had left.
 	OfMachine bool `json:"of_machine,omitempty"`
+
+	// IsDeadline reports that the context of a BoundInterrupted has ended at a deadline, such as that
+	// of go test.
+	IsDeadline bool `json:"deadline,omitempty"`
 }
 
 // The names of bounds. The value of each is its last word in lower case, such as "depth".

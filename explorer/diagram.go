@@ -129,7 +129,7 @@ func (r *reporter) addObservation(report *Report, o *drawing.Labels) (err error)
 		}
 	}
 	if ending != search.Completed && r.opts.Graph == LabelGraph && r.Halted > 0 {
-		report.Notes = append(report.Notes, fmt.Sprintf("%s has ended the search for unhandled messages", ending))
+		report.Notes = append(report.Notes, fmt.Sprintf("%s has ended the search for unhandled messages", r.Cause(ending)))
 	}
 	return err
 }
@@ -245,7 +245,7 @@ func (r *reporter) whyPartial(o *drawing.Labels) string {
 	case states && !r.Allows(each*(r.States+r.Transitions)), !states && (o == nil || o.IsDiscarded):
 		return "the memory limit does not allow more"
 	case !states && !r.isUsable(o.Ending):
-		return fmt.Sprintf("%s has left no time for more", o.Ending)
+		return fmt.Sprintf("%s has left no time for more", r.Cause(o.Ending))
 	}
 	return ""
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/sys/deadline"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
@@ -52,7 +53,8 @@ func (r *retracer) retrace(path global.Path) ([]trace.Step, *walked, error) {
 	steps := []trace.Step{}
 	for i, m := range path.Moves {
 		if i >= movesAfterInterrupt && i%256 == 0 && r.Overdue() == search.Cancelled {
-			return nil, nil, fmt.Errorf("interrupted while a path of %s was repeated for the report: %w", printable.Plural(int64(len(path.Moves)), "move"), context.Canceled)
+			return nil, nil, fmt.Errorf("%s while a path of %s was repeated for the report: %w",
+				deadline.Stopped(r.Ctx), printable.Plural(int64(len(path.Moves)), "move"), context.Canceled)
 		}
 		r.ShowProgress()
 		step := r.step(w, m)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/sys/deadline"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -197,9 +198,9 @@ func (h *Host) attempts(ctx context.Context, sys model.System, o explorer.Option
 		}
 	}
 	if ctx.Err() != nil {
-		return reportAlone(sys, o, explorer.BoundInterrupted, maxAlone)
+		return reportAlone(sys, o, explorer.Bound{Name: explorer.BoundInterrupted, IsDeadline: deadline.HasEnded(ctx)}, maxAlone)
 	}
-	return reportAlone(sys, o, explorer.BoundTime, maxAlone)
+	return reportAlone(sys, o, explorer.Bound{Name: explorer.BoundTime}, maxAlone)
 }
 
 func (h *Host) logLoss(loss error, resumes bool) {
@@ -281,7 +282,7 @@ func (h *Host) assemble(ctx context.Context) ([]string, error) {
 		}
 		select {
 		case <-ctx.Done():
-			return nil, &interruptedError{ctx.Err()}
+			return nil, &interruptedError{deadline.Stopped(ctx), ctx.Err()}
 		case <-time.After(helloEvery / 4):
 		}
 	}

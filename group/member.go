@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/caulk-go/caulk/internal/sys/deadline"
 )
 
 // member is one process in one search. It implements explorer.Group.
@@ -81,14 +83,17 @@ func newMember(l *link, epoch uint32, ids []string) *member {
 }
 
 // interruptedError means that the context was cancelled before the search has started.
-type interruptedError struct{ err error }
+type interruptedError struct {
+	how string // see deadline.Stopped
+	err error
+}
 
-func (e *interruptedError) Error() string { return "interrupted while waiting for other processes" }
+func (e *interruptedError) Error() string { return e.how + " while waiting for other processes" }
 func (e *interruptedError) Unwrap() error { return e.err }
 
 // begin waits until all members have joined.
 func (m *member) begin(ctx context.Context) error {
-	defer context.AfterFunc(ctx, func() { m.end(&interruptedError{ctx.Err()}) })()
+	defer context.AfterFunc(ctx, func() { m.end(&interruptedError{deadline.Stopped(ctx), ctx.Err()}) })()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for m.ctx.Err() == nil && slices.ContainsFunc(m.peers, func(p peer) bool { return !p.there }) {

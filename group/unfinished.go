@@ -18,7 +18,7 @@ const maxAlone = 1_000_000
 // reportAlone returns the report of a search that a bound has ended while a process was missing. The
 // states of that process are lost, so the report is that of the checkpoint o.Resume. Without one, or
 // if it has more than most states, the report covers the start.
-func reportAlone(sys model.System, o explorer.Options, bound string, most int64) (*explorer.Report, error) {
+func reportAlone(sys model.System, o explorer.Options, bound explorer.Bound, most int64) (*explorer.Report, error) {
 	o.MaxStates, o.MaxTime, o.Progress = 1, 0, nil
 	if o.Checkpoint == o.Resume {
 		o.Checkpoint = "" // it is up to date
@@ -50,10 +50,11 @@ func reportAlone(sys model.System, o explorer.Options, bound string, most int64)
 }
 
 // endedBy replaces the limit on states that reportAlone has set.
-func endedBy(r *explorer.Report, bound, covers string) *explorer.Report {
+func endedBy(r *explorer.Report, bound explorer.Bound, covers string) *explorer.Report {
 	i := slices.IndexFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == explorer.BoundStates })
 	if i >= 0 {
-		r.Bounds[i] = explorer.Bound{Name: bound, Cut: r.Bounds[i].Cut}
+		bound.Cut = r.Bounds[i].Cut
+		r.Bounds[i] = bound
 		r.Notes = append(r.Notes, "the search ended while it waited for a lost process; this report covers "+covers)
 	}
 	return r

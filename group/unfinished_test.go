@@ -63,7 +63,7 @@ func TestWaitForLostProcessEnds(t *testing.T) {
 // A checkpoint that is too large for the host is named in the report, and kept.
 func TestLargeCheckpointIsKept(t *testing.T) {
 	sys, file, states := begun(t)
-	r, err := reportAlone(sys, explorer.Options{Resume: file, Checkpoint: file}, "time", states-1)
+	r, err := reportAlone(sys, explorer.Options{Resume: file, Checkpoint: file}, explorer.Bound{Name: "time"}, states-1)
 	if err != nil || r.Complete || r.States >= states || !strings.Contains(strings.Join(r.Notes, ""), "only the start, not the") {
 		t.Errorf("got %+v, %v", r, err)
 	}

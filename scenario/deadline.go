@@ -28,15 +28,19 @@ func searchTime(left time.Duration) time.Duration {
 }
 
 // limited returns the context and the options for a search. left is the time until the deadline of go test; 0: there is none. It applies
-// if the options have no MaxTime, and limit is then their new MaxTime.
+// if the options have no MaxTime, and limit is then their new MaxTime. The returned function ends the context as the deadline does.
 func limited(interrupt context.Context, t *testing.T, o explorer.Options, left time.Duration) (_ context.Context, _ explorer.Options, limit time.Duration, _ context.CancelFunc) {
 	o = withProgress(o, os.Stderr, t.Name())
 	if o.MaxTime > 0 || left == 0 {
 		return interrupt, o, 0, func() {}
 	}
 	o.MaxTime = searchTime(left)
-	ctx, cancel := context.WithTimeout(interrupt, (o.MaxTime+left)/2) // what follows a search may overrun MaxTime by a fifth
-	return ctx, o, o.MaxTime, cancel
+	timed, release := context.WithTimeout(interrupt, (o.MaxTime+left)/2) // what follows a search may overrun MaxTime by a fifth
+	ctx, cancel := context.WithCancelCause(timed)
+	return ctx, o, o.MaxTime, func() {
+		cancel(context.DeadlineExceeded)
+		release()
+	}
 }
 
 // leavingTimeToReport returns a Progress that ends the shortening of a violation when half of the time until a deadline has passed.

@@ -52,6 +52,23 @@ func TestEndless(t *testing.T) {
 	}
 }
 
+// A case ends its search early to have time for the report.
+func TestTheDeadlineIsNoInterrupt(t *testing.T) {
+	sys := model.System{Agents: []model.Node{model.Of(counter{})}}
+	for _, effort := range []int{0, 1} {
+		ctx, o, _, cancel := limited(t.Context(), t, explorer.Options{Effort: effort}, time.Hour)
+		cancel()
+		r, err := explorer.Explore(ctx, sys, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text := describe(r, &sys)
+		if r.EndedBy().Name != "interrupted" || !strings.Contains(text, "The deadline ") || strings.Contains(text, "interrupt") {
+			t.Errorf("the bounds are %v, and the report is:\n%s", r.Bounds, text)
+		}
+	}
+}
+
 func TestSearchTime(t *testing.T) {
 	for left, want := range map[time.Duration]time.Duration{
 		time.Hour: 54 * time.Minute, 12 * time.Second: 9 * time.Second, time.Second: time.Second / 2,

@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/sys/deadline"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 )
 
@@ -39,7 +40,7 @@ func (b *base) resume() (s *space, err error) {
 	name := b.Options.Checkpoint.Resume
 	defer func() {
 		if canceled := b.Ctx.Err(); err != nil && canceled != nil {
-			err = &interruptedError{name, canceled}
+			err = &interruptedError{deadline.Stopped(b.Ctx), name, canceled}
 		} else if err != nil {
 			err = CannotResume(name, err)
 		}
@@ -87,11 +88,12 @@ func (b *base) open(name string) (*Header, *checkpoint.Reader, error) {
 
 // interruptedError means that the search was cancelled while it read the checkpoint.
 type interruptedError struct {
+	how  string // see deadline.Stopped
 	file string
 	err  error // of the context
 }
 
-func (e *interruptedError) Error() string { return "interrupted while " + e.file + " was read" }
+func (e *interruptedError) Error() string { return e.how + " while " + e.file + " was read" }
 func (e *interruptedError) Unwrap() error { return e.err }
 
 func (b *base) load(h *Header, r *checkpoint.Reader) (*space, error) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/internal/sys/deadline"
 )
 
 // A report can need another pass over all states or local transitions, for labels or coverage. That can take
@@ -28,7 +29,11 @@ const (
 	Cancelled
 )
 
-func (e Ending) String() string {
+// Cause names what has ended a pass of the search.
+func (s *Search) Cause(e Ending) string {
+	if e == Cancelled && deadline.HasEnded(s.Ctx) {
+		return "the deadline"
+	}
 	return [...]string{"nothing", "the limit on its work", "the time limit", "the interrupt"}[e]
 }
 

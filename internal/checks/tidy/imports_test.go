@@ -29,6 +29,7 @@ var inward = []string{
 	"internal/sys/wholefile",
 	"internal/textfile",
 	"explorer/internal/fair",
+	"internal/sys/deadline",
 	"internal/sys/memory",
 	"internal/sys/pace",
 	"internal/sys/sweeps",

@@ -62,6 +62,9 @@ func boundName(b explorer.Bound, reader knob.Reader) string {
 	case explorer.BoundEndless:
 		return "The endless search"
 	case explorer.BoundInterrupted:
+		if b.IsDeadline {
+			return "The deadline"
+		}
 		return "The interrupt"
 	}
 	return "The bound on " + b.Name

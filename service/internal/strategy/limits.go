@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/sys/deadline"
 	"github.com/caulk-go/caulk/internal/sys/memory"
 )
 
@@ -23,7 +24,7 @@ type Limits struct {
 func (l *Limits) LimitOfTime() *explorer.Bound {
 	switch {
 	case l.ctx.Err() != nil:
-		return &explorer.Bound{Name: explorer.BoundInterrupted}
+		return &explorer.Bound{Name: explorer.BoundInterrupted, IsDeadline: deadline.HasEnded(l.ctx)}
 	case l.Options.MaxTime > 0 && time.Since(l.Began) > l.Options.MaxTime:
 		return &explorer.Bound{Name: explorer.BoundTime, Limit: l.Options.MaxTime.Seconds()}
 	}
