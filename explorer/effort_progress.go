@@ -41,7 +41,7 @@ func (w watch) progress(p search.Progress) Progress {
 	return Progress{
 		States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: memory.InUse(), Elapsed: time.Since(w.started),
 		Step: w.step, Spent: min(1, spent/float64(w.question.Limit)), Violated: p.Violated,
-		EffortSpent: math.Ceil(100*spent/float64(w.question.Work)) / 100,
+		EffortSpent: math.Ceil(100*spent/float64(w.question.Work)) / 100, IsCheckingLiveness: p.IsCheckingLiveness,
 	}
 }
 

@@ -158,6 +158,10 @@ type Progress struct {
 	// can exceed 1. Each twin counts from 0.
 	EffortSpent float64
 
+	// IsCheckingLiveness reports that the search looks for fair cycles among the states that it has
+	// found. Meanwhile it finds no more, and an effort may count no work.
+	IsCheckingLiveness bool
+
 	// Growing says what keeps growing, so that the search may never end. It is set once when the search has found a loop
 	// in which messages pile up. Before that, it can be set once for a suspicion, such as a growing field.
 	Growing []string

@@ -24,6 +24,7 @@ func (r *reporter) progress() func(search.Progress) {
 		r.opts.Progress(Progress{
 			States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: p.Memory, Elapsed: p.Elapsed,
 			Growing: w.warnings(p), Violated: p.Violated, Unsaved: checkpointError(r.opts.Checkpoint, p.Unsaved),
+			IsCheckingLiveness: p.IsCheckingLiveness,
 		})
 	}
 }
@@ -85,6 +86,8 @@ func (w *growthWatch) warnings(p search.Progress) []string {
 	endsAtViolation := w.s.Violated() != "" && !w.s.KeepGoing
 	switch {
 	case w.hasNamedPile || endsAtViolation:
+		return nil
+	case p.IsCheckingLiveness: // nothing grows, and other goroutines can be reading the tables
 		return nil
 	case w.s.Pile != nil:
 		w.hasNamedPile = true

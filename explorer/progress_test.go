@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -77,4 +78,31 @@ func TestProgressOfTwins(t *testing.T) {
 			t.Errorf("the fixed twin has spent %v, and its progress is %+v", r.Fixed.Effort.Spent, last)
 		}
 	})
+}
+
+func TestTheCheckOfLivenessHasProgress(t *testing.T) {
+	const last = 2000
+	arrives := model.Eventually("arrives", func(v model.View) bool { return floorOf(v) == last })
+	for _, effort := range []int{0, 1} {
+		synctest.Test(t, func(t *testing.T) {
+			calls := 0
+			o := withSlowProgress(explorer.Options{Effort: effort}, func(p explorer.Progress) {
+				if !p.IsCheckingLiveness {
+					return
+				}
+				calls++
+				if p.States != last+1 {
+					t.Errorf("effort %d: liveness is checked after %d states", effort, p.States)
+				}
+			})
+			r, err := explorer.ExploreCopies(t.Context(), slowToStart(last, arrives), o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			const ofEdges = stateset.Partitions // the search for cycles must add its own
+			if r.Verdict != explorer.Holds || calls <= ofEdges {
+				t.Errorf("effort %d: %s, with %d calls in the check", effort, r.Verdict, calls)
+			}
+		})
+	}
 }

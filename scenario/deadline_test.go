@@ -124,6 +124,20 @@ func TestTheFixedTwinHasItsOwnPauses(t *testing.T) {
 	}
 }
 
+func TestProgressOfLiveness(t *testing.T) {
+	var out strings.Builder
+	progress := withProgress(explorer.Options{}, &out, "TestLive").Progress
+	for seconds := time.Duration(20); seconds < 30; seconds++ {
+		progress(explorer.Progress{States: 9, Depth: 7, Elapsed: seconds * time.Second, IsCheckingLiveness: seconds > 21})
+	}
+	want := `TestLive: still searching after 20s: 9 states, to a depth of 7 moves.
+TestLive: still searching after 22s: checking liveness in 9 states.
+`
+	if got := out.String(); got != want {
+		t.Errorf("it writes:\n%s", got)
+	}
+}
+
 // scribe writes a word of 100 letters, in slow steps. Each shorter path has other states, so shortening takes hours.
 type scribe struct{}
 

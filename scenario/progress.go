@@ -23,6 +23,7 @@ func withProgress(o explorer.Options, w io.Writer, test string) explorer.Options
 	own, watchesGrowth := o.Progress, !hasLimit(o)
 	say := func(text string) { fmt.Fprintf(w, "%s: %s.\n", test, printable.Line(knob.Test.Own(text))) }
 	next := firstProgress
+	hasNamedLiveness := false
 	o.Progress = func(p explorer.Progress) {
 		if p.Slow != "" {
 			say(p.Slow)
@@ -36,7 +37,11 @@ func withProgress(o explorer.Options, w io.Writer, test string) explorer.Options
 			next = firstProgress // the fixed twin has its own clock
 			return
 		}
-		if p.Elapsed >= next {
+		// Otherwise the last line would be out of date for up to a minute. An effort has many such
+		// checks, so only the first ends a pause.
+		beginsLiveness := p.IsCheckingLiveness && !hasNamedLiveness && p.Elapsed >= firstProgress
+		if p.Elapsed >= next || beginsLiveness {
+			hasNamedLiveness = hasNamedLiveness || beginsLiveness
 			next = p.Elapsed + min(p.Elapsed, longestPause)
 			say(progressText(p))
 		}
@@ -53,7 +58,10 @@ func withProgress(o explorer.Options, w io.Writer, test string) explorer.Options
 func progressText(p explorer.Progress) string {
 	text := fmt.Sprintf("still searching after %s: ", p.Elapsed.Round(time.Second))
 	if p.Step != "" {
-		return text + fmt.Sprintf("%.0f%% of the effort, %s", 100*p.EffortSpent, p.Step)
+		return text + fmt.Sprintf("%.0f%% of the effort, %s", 100*p.EffortSpent, wording.Step(p))
+	}
+	if p.IsCheckingLiveness {
+		return text + wording.Step(p) + " in " + printable.Plural(p.States, "state")
 	}
 	return text + fmt.Sprintf("%s, to a depth of %s", printable.Plural(p.States, "state"), printable.Plural(int64(p.Depth), "move"))
 }

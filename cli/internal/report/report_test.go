@@ -310,3 +310,15 @@ func TestProgressOfAnEffort(t *testing.T) {
 		t.Errorf("%q, not %q", got, want)
 	}
 }
+
+func TestProgressOfLiveness(t *testing.T) {
+	for step, want := range map[string]string{
+		"":              "2s: checking liveness in 7 states, 0 kB",
+		"breadth first": "2s: 0% of the effort, breadth first, checking liveness, 7 states, 0 kB",
+	} {
+		got := Progress(explorer.Progress{Step: step, States: 7, Elapsed: 2 * time.Second, IsCheckingLiveness: true})
+		if got != want {
+			t.Errorf("%q, not %q", got, want)
+		}
+	}
+}

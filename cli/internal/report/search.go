@@ -278,7 +278,10 @@ func writeMissing(p *terminal.Page, title string, items []string) {
 // Progress describes a running search in one line.
 func Progress(p explorer.Progress) string {
 	if p.Step != "" {
-		return fmt.Sprintf("%s: %s of the effort, %s, %s, %s", p.Elapsed.Round(time.Second), percent(p.EffortSpent), p.Step, plural(p.States, "state"), wording.Bytes(p.Memory))
+		return fmt.Sprintf("%s: %s of the effort, %s, %s, %s", p.Elapsed.Round(time.Second), percent(p.EffortSpent), wording.Step(p), plural(p.States, "state"), wording.Bytes(p.Memory))
+	}
+	if p.IsCheckingLiveness {
+		return fmt.Sprintf("%s: %s in %s, %s", p.Elapsed.Round(time.Second), wording.Step(p), plural(p.States, "state"), wording.Bytes(p.Memory))
 	}
 	speed := int64(float64(p.States) / p.Elapsed.Seconds())
 	return fmt.Sprintf("%s: %s states, %s/s, depth %d, frontier %s, %s",

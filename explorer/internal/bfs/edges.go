@@ -87,6 +87,9 @@ func (t *edgeTable) fill(ctx context.Context, e *edger, statuses []status) {
 		states := e.numbers.Part(p)
 		const least = 1 << 10 // so a small graph is stored completely
 		t.parts[p] = fillers[worker].fill(ctx, states, int(min(math.MaxInt32/2, least+room*int64(states.Len())/4)))
+		if worker == 0 { // ShowProgress is not safe for concurrent use
+			s.ShowProgress()
+		}
 	})
 }
 

@@ -23,6 +23,8 @@ type graph struct {
 
 	answers  []uint8 // by state, the stored results of one property
 	answered int     // that property, or -1
+
+	visits int // see countVisit
 }
 
 // status is what is known about a state while the graph is built.
@@ -181,6 +183,7 @@ func (g *graph) Expanded(i uint32) bool { return g.expanded[i/64]>>(i%64)&1 != 0
 func (g *graph) IsHalted(i uint32) bool { return g.s.IsHalted(g.numbers.At(i)) }
 
 func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
+	g.countVisit()
 	var isStored bool
 	g.buffer, isStored = g.stored.get(g.numbers, i, g.buffer[:0])
 	if !isStored {
@@ -196,6 +199,15 @@ func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 		moves = append(moves, m)
 	}
 	return moves
+}
+
+// countVisit shows the progress from time to time. Reading the clock can take longer than a visit.
+func (g *graph) countVisit() {
+	const between = 256
+	g.visits++
+	if g.visits%between == 0 {
+		g.s.ShowProgress()
+	}
 }
 
 // compute sets g.buffer to the edges of a state.
@@ -248,5 +260,6 @@ func (g *graph) Answer(i int, n uint32) property.Answer {
 	if a := property.Answer(g.answers[n]); a != property.Unknown {
 		return a
 	}
+	g.countVisit()
 	return g.s.Evaluate(i, g.numbers.At(n))
 }

@@ -59,6 +59,7 @@ const fairBytes = 40
 // checkLiveness checks the properties of infinite runs, as far as the limits allow. It returns the space that
 // contains the states afterwards.
 func (b *base) checkLiveness(s *space) (*space, error) {
+	defer b.BeginLiveness()()
 	most := b.MaxWork
 	b.MaxWork = 0 // the search has paid for this check in advance
 	defer func() { b.MaxWork = most }()

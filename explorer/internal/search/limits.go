@@ -20,6 +20,8 @@ type limits struct {
 	memory   *memory.Limit
 	pass     *pass // the current one, or nil
 	checked  int   // the work of the table at the last check of WithinLimits
+
+	isCheckingLiveness bool // see BeginLiveness
 }
 
 func newLimits(o *Options) limits {
@@ -111,12 +113,18 @@ func (s *Search) report(depth int, frontier int64) {
 	l := &s.limits
 	if now := time.Now(); s.Progress != nil && now.Sub(l.reported) >= time.Second {
 		l.reported = now
-		s.Progress(Progress{s.States, depth, frontier, memory.InUse(), s.Elapsed(), s.Unsaved, s.newViolation()})
+		s.Progress(Progress{s.States, depth, frontier, memory.InUse(), s.Elapsed(), s.Unsaved, s.newViolation(), l.isCheckingLiveness})
 	}
 }
 
 // ShowProgress calls Progress, if that is due, in long work that explores no states.
 func (s *Search) ShowProgress() { s.report(s.Deepest, 0) }
+
+// BeginLiveness lets Progress say that the properties of infinite runs are checked, until end is called.
+func (s *Search) BeginLiveness() (end func()) {
+	s.limits.isCheckingLiveness = true
+	return func() { s.limits.isCheckingLiveness = false }
+}
 
 // NoteViolation lets Progress name a property that is known to be violated, although the search has not recorded that.
 func (s *Search) NoteViolation(property string) { s.limits.noted = property }

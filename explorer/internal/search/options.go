@@ -84,4 +84,6 @@ type Progress struct {
 	Elapsed  time.Duration
 	Unsaved  error
 	Violated string
+
+	IsCheckingLiveness bool
 }

@@ -48,6 +48,7 @@ func (s *space) checkRuns() {
 	if !s.Checker.Any(isOfRuns) {
 		return
 	}
+	defer s.BeginLiveness()()
 	r := &runs{space: s, fairness: must(global.NewFairness(s.Sys))}
 	for i := range s.Checker.Properties {
 		if isOfRuns(&s.Checker.Properties[i]) {

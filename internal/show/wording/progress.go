@@ -10,3 +10,14 @@ import (
 func BrokenTwin(v *explorer.Violation) string {
 	return fmt.Sprintf("the broken twin violates %q after %s; the search of the fixed twin begins", v.Property, plural(v.Moves, "move"))
 }
+
+// Step says what a running search is doing. It is empty while one without an effort explores states.
+func Step(p explorer.Progress) string {
+	switch {
+	case !p.IsCheckingLiveness:
+		return p.Step
+	case p.Step == "":
+		return "checking liveness"
+	}
+	return p.Step + ", checking liveness"
+}
