@@ -149,8 +149,8 @@ type Progress struct {
 	Elapsed  time.Duration
 
 	// Step says what a search with an effort is doing, such as "smaller settings"; otherwise it is empty. States, Depth and
-	// Frontier then belong to its current search. Spent is the share that is used of the most work that the
-	// effort can take, from 0 to 1. With an Aim, that can be three times the effort.
+	// Frontier then belong to its current search. Spent is the used share of the effort's limit,
+	// from 0 to 1. With an Aim, that limit can be three times the effort.
 	Step  string
 	Spent float64
 

@@ -12,8 +12,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// withSlowProgress returns options whose Progress takes a second of a simulated clock. So once it has been
-// called, it is always due.
+// withSlowProgress returns options whose Progress takes a second of a simulated clock. So once it
+// has been called, it is always due.
 func withSlowProgress(o explorer.Options, see func(explorer.Progress)) explorer.Options {
 	o.Workers = 1
 	o.HandlerTime = 1000 * time.Hour // a watchdog that waits for its lock would stop the clock

@@ -28,7 +28,8 @@ func searchTime(left time.Duration) time.Duration {
 }
 
 // limited returns the context and the options for a search. left is the time until the deadline of go test; 0: there is none. It applies
-// if the options have no MaxTime, and limit is then their new MaxTime. The returned function ends the context as the deadline does.
+// if the options have no MaxTime, and limit is then their new MaxTime.
+// The returned function ends the context as the deadline does.
 func limited(interrupt context.Context, t *testing.T, o explorer.Options, left time.Duration) (_ context.Context, _ explorer.Options, limit time.Duration, _ context.CancelFunc) {
 	o = withProgress(o, os.Stderr, t.Name())
 	if o.MaxTime > 0 || left == 0 {

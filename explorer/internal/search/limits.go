@@ -120,7 +120,8 @@ func (s *Search) report(depth int, frontier int64) {
 // ShowProgress calls Progress, if that is due, in long work that explores no states.
 func (s *Search) ShowProgress() { s.report(s.Deepest, 0) }
 
-// BeginLiveness lets Progress say that the properties of infinite runs are checked, until end is called.
+// BeginLiveness lets Progress say that the properties of infinite runs are checked, until end is
+// called.
 func (s *Search) BeginLiveness() (end func()) {
 	s.limits.isCheckingLiveness = true
 	return func() { s.limits.isCheckingLiveness = false }

@@ -1,5 +1,5 @@
-// Package deadline tells a deadline from an interrupt. Both end a context, but a user who has pressed
-// no key must not read that the search was interrupted.
+// Package deadline tells a deadline from an interrupt. Both end a context, but a user who has
+// pressed no key must not read that the search was interrupted.
 package deadline
 
 import (
