@@ -28,6 +28,7 @@ type answer struct {
 	failure, err error
 	unknown      string // why it is not judged; empty if it is
 	guess        string // the first in what it has read; see world
+	reads        reads
 }
 
 // decides reports whether the answer makes its property violated, or reached.
@@ -82,7 +83,7 @@ func (c *propertyChecker) judge(p model.Property, q *Property, t transition) ans
 	}
 	lapsed := c.answer(p, *t.before.lapsed, *t.after.lapsed)
 	if !lapsed.decides(p) && !c.isDecidedAtPresent(p, t) && !c.isDecidedWithoutWork(p, t) {
-		c.excuse(q, t.record)
+		c.excuse(p.Name, t.record, traced.reads.and(lapsed.reads))
 		unknown := cmp.Or(lapsed.unknown, lapsed.guess, c.whyAliveDiffers(p, t))
 		return answer{applies: traced.applies && p.Kind != model.KindSometimes, unknown: unknown}
 	}
@@ -95,34 +96,7 @@ func (c *propertyChecker) judge(p model.Property, q *Property, t transition) ans
 
 // isDecidedAtPresent reports whether the present world counts for a property, and decides it.
 func (c *propertyChecker) isDecidedAtPresent(p model.Property, t transition) bool {
-	return !c.excused[p.Name] && c.answer(p, t.before.present, t.after.present).decides(p)
-}
-
-// isDecidedWithoutWork reports whether only work of the silent nodes keeps the lapsed world from
-// deciding a property. The end of a lease can set a flag in memory, but then the loss of that memory
-// ends the lease, too. So it is work if neither what the expiries take away, nor that loss, is enough.
-func (c *propertyChecker) isDecidedWithoutWork(p model.Property, t transition) bool {
-	isDecided := func(stateOf func(*silence) ([]byte, error)) bool {
-		states := map[model.ID]any{}
-		for id, s := range c.silent { //tidy:unordered it fills a map
-			state, err := stateOf(s)
-			if err == nil {
-				states[id], err = c.adopt(s, state)
-			}
-			if err != nil {
-				return false
-			}
-		}
-		return c.answer(p, withStates(t.before.lapsed, states), withStates(t.after.lapsed, states)).decides(p)
-	}
-	return isDecided(func(s *silence) ([]byte, error) { return s.bare(s.lapsed) }) &&
-		isDecided(func(s *silence) ([]byte, error) { return s.restarted(s.lapsed), nil })
-}
-
-// excuse records that only ended leases keep a step from deciding a property.
-func (c *propertyChecker) excuse(q *Property, r *record) {
-	c.excused[q.Name] = true
-	q.Assumes = cmp.Or(q.Assumes, c.assumption(r))
+	return c.excused[p.Name] == nil && c.answer(p, t.before.present, t.after.present).decides(p)
 }
 
 // whyAliveDiffers returns why a property is not judged although nothing has decided it: a node whose
@@ -167,10 +141,12 @@ func (c *propertyChecker) judgeExpiry(id model.ID, before, after model.View) {
 
 func (c *propertyChecker) answer(p model.Property, before, after model.View) (a answer) {
 	c.unknown, c.guess = "", ""
+	c.reads = reads{}
 	a.applies, a.failure, a.err = c.prober.Evaluate(p.Name, before, after, func(before, after model.View) (bool, error, error) {
 		return stepper.Evaluate(p, before, after, machine.Limit)
 	})
 	a.unknown, a.guess = c.unknown, c.guess
+	a.reads = c.reads
 	return a
 }
 
@@ -203,7 +179,9 @@ func (c *propertyChecker) accept(q *Property, r *record, sometimes bool, a answe
 // conclude gives each property that is not judged its verdict and its reason. One step decides
 // "violated" and "reached", whatever is unknown after the others.
 func (c *propertyChecker) conclude() {
+	c.result.ObserverAssumes = c.excused[noPanic].clause()
 	for i, p := range c.Sys.Properties {
+		c.result.Properties[i].Assumes = c.excused[p.Name].clause()
 		switch q := &c.result.Properties[i]; {
 		case isOfWholeRuns(p):
 			q.NotJudged = "a run can go on after the end of its traces"

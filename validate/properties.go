@@ -27,10 +27,11 @@ type propertyChecker struct {
 	traced        *world
 	lapsed, alive *world // nil until a node has been silent: see silence.go
 	silent        map[model.ID]*silence
-	futures       []future        // the first is the present world
-	excused       map[string]bool // the properties that have failed only because of a lease that had ended
-	counted       []countedExpiry // in the order of their first time
-	leaseDoubt    string          // see doubtAboutLeases
+	futures       []future           // the first is the present world
+	returned      *silence           // that the current step ends, or nil
+	excused       map[string]*excuse // by property, if it has failed only because of a lease that had ended
+	observed      []countedExpiry    // those that have changed the observer of the lapsed world
+	leaseDoubt    string             // see doubtAboutLeases
 
 	bytes  [][]byte // the traced states, encoded
 	labels string   // of the agents, in the current state
@@ -40,6 +41,7 @@ type propertyChecker struct {
 	steps  []trace.Step // the moves since all agents began
 	noPath string       // why they are not a path of the model; empty if they are
 
+	reads         reads  // of the present evaluation
 	guess         string // the first in what the present evaluation has read
 	unknown       string // why the traces do not show what it has read; empty if they do
 	unknownMemory string // why they do not show the observer's memory; empty if they do
@@ -54,7 +56,7 @@ func newPropertyChecker(m *machine.Machine, n *network, r *Report) *propertyChec
 	return &propertyChecker{
 		Machine: m, prober: m.Prober(), network: n, result: r,
 		traced: &world{states: make([]any, agents), guesses: make([]string, agents)},
-		silent: map[model.ID]*silence{}, excused: map[string]bool{}, bytes: make([][]byte, agents),
+		silent: map[model.ID]*silence{}, excused: map[string]*excuse{}, bytes: make([][]byte, agents),
 	}
 }
 

@@ -100,7 +100,7 @@ type Property struct {
 
 	// Assumes is empty unless the recorded steps alone violate the property, or reach it, and the
 	// verdict says otherwise. It is then a clause that names the first such step, and the expiries
-	// which count although their nodes made no step.
+	// which count at any of them although their nodes made no step.
 	Assumes string `json:"assumes,omitempty"`
 }
 

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -38,7 +38,8 @@ type silence struct {
 	mayBeAlive bool // its trace just ends: it has not stopped cleanly, and does not come back
 	hasTick    bool // its trace says how long a tick lasts
 	expiries   int
-	messages   int // that were invented for it
+	messages   int             // that were invented for it
+	counted    []countedExpiry // those that have changed its lapsed state
 
 	end    int64 // when the last countdown is due that ran after the last step
 	isOver bool  // that time has passed, so no lease of the traces counts any more
@@ -157,10 +158,7 @@ func (c *propertyChecker) expire(s *silence, action string) model.Timing {
 		worlds = append(worlds, c.alive)
 	}
 	c.addGuess(c.lapsed, id, made.guess)
-	isSeen := made.isWhole && len(made.Sent) > 0 && c.isObserved(id)
-	if isSeen || !bytes.Equal(lapsed, s.lapsed) {
-		c.noteCounted(id, action)
-	}
+	memory := c.lapsed.memory
 	for _, w := range worlds {
 		switch {
 		case made.isWhole: // an observer can follow a lease by its messages
@@ -168,6 +166,12 @@ func (c *propertyChecker) expire(s *silence, action string) model.Timing {
 		case !bytes.Equal(lapsed, s.lapsed):
 			c.applyInvented(w, s, move, s.lapsed, nil)
 		}
+	}
+	if !bytes.Equal(lapsed, s.lapsed) {
+		s.counted = withExpiry(s.counted, countedExpiry{id, action})
+	}
+	if !reflect.DeepEqual(memory, c.lapsed.memory) {
+		c.observed = withExpiry(c.observed, countedExpiry{id, action})
 	}
 	if s.mayBeAlive {
 		c.addGuess(c.alive, id, made.guess)
@@ -225,6 +229,7 @@ func (c *propertyChecker) delay(s *silence, sent []tracelog.Sent) {
 // have sent away, because they have not.
 func (c *propertyChecker) endSilence(id model.ID) {
 	s := c.silent[id]
+	c.returned = s
 	if s == nil {
 		return
 	}
@@ -264,34 +269,6 @@ func (c *propertyChecker) doubtAboutLeases() string {
 		}
 	}
 	return ""
-}
-
-// countedExpiry is an expiry that has changed the lapsed world.
-type countedExpiry struct {
-	agent  model.ID
-	action string
-}
-
-func (c *propertyChecker) noteCounted(id model.ID, action string) {
-	if e := (countedExpiry{id, action}); !slices.Contains(c.counted, e) {
-		c.counted = append(c.counted, e)
-	}
-}
-
-// assumption returns Property.Assumes for a step. No rule can tell a lease from other data that an
-// expiry clears, so the user must be able to. A node that is back can still matter to an observer.
-func (c *propertyChecker) assumption(r *record) string {
-	var expiries []string
-	for _, e := range c.counted {
-		if c.silent[e.agent] != nil || c.isObserved(e.agent) || e.agent == r.Agent {
-			expiries = append(expiries, fmt.Sprintf("%q of agent %d", e.action, e.agent))
-		}
-	}
-	if expiries == nil {
-		expiries = []string{"one of a node that was down"}
-	}
-	return fmt.Sprintf("at step %d of agent %d (%s), expiries count that were due, but that no trace has: %s",
-		r.Seq, r.Agent, r.place, printable.Enumerate(expiries, "and"))
 }
 
 // cause begins the reason why a property is not judged because of the silence.

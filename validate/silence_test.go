@@ -469,7 +469,10 @@ func TestWorkInMemoryExcusesNothing(t *testing.T) {
 	applies := model.Of(tenured{renter{ping: campaignOnce, persist: forgetsAll}})
 	isAhead := func(_, after model.View) bool { return second(after).Term > first(after).Term }
 	bothHoldUnflagged := func(v model.View) bool { return bothHold(v) && first(v).Term == 1 }
+	hasNoMemory := func(v model.View) bool { return second(v).Holds && !first(v).Holds }
+	isEither := func(v model.View) bool { return bothHoldUnflagged(v) || hasNoMemory(v) }
 	checkSilences(t, map[string]silenceCase{
+		"the model has no restart":     {agent: applies, pings: true, noRestart: true, property: never(isEither), want: "holds"},
 		"a timer would apply an entry": {agent: applies, pings: true, property: noStep(isAhead), then: []string{"take"}, want: "violated"},
 		"a flag ends the lease":        {agent: applies, pings: true, property: never(bothHoldUnflagged), want: "holds"},
 	})
@@ -492,12 +495,24 @@ func TestAnExpiryThatChangesAResultIsNamed(t *testing.T) {
 	sys.Properties = []model.Property{never(haveOneTerm), model.Always("other", func(model.View) error { return nil })}
 	r := episode(t, sys, "lead 1", "take 2")
 	verdicts(t, r, Valid)
-	for _, clause := range []string{r.Properties[0].Assumes, r.ObserverAssumes} {
-		if !strings.HasPrefix(clause, "at step 2 of agent 2 ") || !strings.Contains(clause, `"ping ends" of agent 1`) {
+	for want, clause := range map[string]string{"ping ends": r.Properties[0].Assumes, "lease ends": r.ObserverAssumes} {
+		if !strings.HasPrefix(clause, "at step 2 of agent 2 ") || !strings.Contains(clause, fmt.Sprintf("%q of agent 1", want)) {
 			t.Errorf("the report assumes %q", clause)
 		}
 	}
 	if clause := r.Properties[1].Assumes; clause != "" {
 		t.Errorf("a property that never fails assumes %q", clause)
+	}
+}
+
+func TestTheExpiriesOfAllOutagesAreNamed(t *testing.T) {
+	agent := model.Of(renter{})
+	sys := &model.System{Agents: []model.Node{agent, agent, agent}, Properties: []model.Property{never(bothHold)}}
+	r := episode(t, sys, "lead 3", "lead 1", "lead 2", "restart 1", "take 1")
+	clause := r.Properties[0].Assumes
+	for id, want := range map[model.ID]bool{1: true, 2: true, 3: false} { // the property does not read agent 3
+		if strings.Contains(clause, fmt.Sprintf(`"lease ends" of agent %d`, id)) != want {
+			t.Errorf("for agent %d, the report assumes %q", id, clause)
+		}
 	}
 }

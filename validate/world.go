@@ -80,15 +80,14 @@ func (c *propertyChecker) applyStep(r *record, e model.Event) {
 		f.states[e.Agent-1] = e.After
 		fails := c.observe(f.world, e, r.Sent) != nil
 		if i == 0 {
-			failsPresent = fails && !c.excused[noPanic]
+			failsPresent = fails && c.excused[noPanic] == nil
 		}
 	}
 	switch {
 	case err != nil && (failsLapsed || failsPresent):
 		c.checkObserver(r, err)
 	case err != nil:
-		c.excused[noPanic] = true
-		c.result.ObserverAssumes = cmp.Or(c.result.ObserverAssumes, c.assumption(r))
+		c.excuse(noPanic, r, reads{agents: model.IDSet{r.Agent: true}, hasObserver: true})
 		c.traced.memory = c.lapsed.memory
 	case failsLapsed:
 		c.lapsed.memory = c.traced.memory
@@ -175,10 +174,12 @@ func (c *propertyChecker) view(of *world, time int, crashed model.IDSet) stepper
 				c.lack(fmt.Sprintf("it reads %s, a stand-in", c.Sys.NameOf(id)))
 			}
 			c.guess = cmp.Or(c.guess, w.guesses[id-1])
+			c.reads.add(id)
 			return model.Local{State: w.states[id-1], Crashed: crashed[id]}
 		},
 		Memory: func() any {
 			c.lack(c.unknownMemory)
+			c.reads.hasObserver = true
 			c.guess = cmp.Or(c.guess, w.memoryGuess)
 			return w.memory
 		},

@@ -49,6 +49,10 @@ func writeRunVerdict(p *terminal.Page, r *cluster.Report, sys *model.System) {
 	colour, text := terminal.Red, validityText(r.Validation, sys)
 	switch r.Verdict {
 	case string(validate.Valid):
+		if assumed := leaseText(r.Validation); assumed != "" {
+			colour, text = terminal.Yellow, text+assumed
+			break
+		}
 		if r.History != nil {
 			return // the last line says that it is linearizable
 		}
@@ -278,7 +282,7 @@ func leaseText(r *validate.Report) string {
 	if assumedLines(r) == nil {
 		return ""
 	}
-	return "; assuming that the expiries named above only end leases"
+	return "; assuming the expiries named above"
 }
 
 // assumedLines says of each property what has kept the recorded steps from deciding it.

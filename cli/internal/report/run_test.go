@@ -14,6 +14,7 @@ func TestRunEndsWithItsVerdict(t *testing.T) {
 	valid := &validate.Report{Verdict: validate.Valid, Steps: 7}
 	invalid := &validate.Report{Verdict: validate.Invalid, FirstInvalid: &validate.Problem{Reason: "no such step"}}
 	violated := &validate.Report{Verdict: validate.Violated, Violation: &validate.Violation{Property: "safe", NoPath: "none"}}
+	assuming := &validate.Report{Verdict: validate.Valid, Steps: 7, ObserverAssumes: "an expiry counts"}
 	fine := &cluster.History{Operations: 2, Linearizable: new(true)}
 	stale := &cluster.History{Linearizable: new(false), Unexplained: []cluster.Operation{{}}}
 	for _, tt := range []struct {
@@ -24,6 +25,7 @@ func TestRunEndsWithItsVerdict(t *testing.T) {
 	}{
 		{"valid", valid, nil, "valid: all 7 steps"},
 		{"valid", valid, fine, "linearizable: the history of 2 operations"},
+		{"valid", assuming, fine, "valid: all 7 steps; assuming the expiries named above"},
 		{"invalid", invalid, fine, "invalid: step 0 of agent 0"},
 		{"violated", violated, fine, "violated: safe, after step 0 of agent 0"},
 		{cluster.NotLinearizable, valid, stale, "not linearizable: no order of the requests explains the answers"},
@@ -35,7 +37,7 @@ func TestRunEndsWithItsVerdict(t *testing.T) {
 		WriteRun(&run, &cluster.Report{Verdict: tt.verdict, Validation: tt.traces, History: tt.history}, &model.System{})
 		WriteValidation(&validation, tt.traces, &model.System{})
 		last := "\n" + tt.want + "\n"
-		if !strings.HasSuffix(run.String(), last) || tt.traces != valid && !strings.HasSuffix(validation.String(), last) {
+		if !strings.HasSuffix(run.String(), last) || tt.traces.Verdict != validate.Valid && !strings.HasSuffix(validation.String(), last) {
 			t.Errorf("want %q last:\n%s\n%s", tt.want, &run, &validation)
 		}
 	}
@@ -57,7 +59,7 @@ func TestAValidVerdictNamesTheExpiriesThatItAssumes(t *testing.T) {
 	WriteValidation(&page, r, &model.System{Properties: []model.Property{{Name: excused.Name}}})
 	const want = `  "one holder" would be violated, but an expiry counts
 
-valid: a behaviour of the model, in all 7 steps; assuming that the expiries named above only end leases
+valid: a behaviour of the model, in all 7 steps; assuming the expiries named above
 `
 	if !strings.HasSuffix(page.String(), want) {
 		t.Errorf("the page is\n%s", &page)
