@@ -192,7 +192,7 @@ func (r *reporter) limit() any {
 
 // addPremises adds what the verdict rests on.
 func (r *reporter) addPremises(report *Report) {
-	assumptions, notes := verdict.Premises(r.Search, r.opts.Search != Random)
+	assumptions, notes := r.decision.Premises(r.Search, r.opts.Search != Random)
 	report.Assumptions, report.Notes = assumptions, append(report.Notes, notes...)
 	limit := r.TimeoutLimit(r.found.IsComplete)
 	if r.decision.UsesProof {

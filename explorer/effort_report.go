@@ -48,6 +48,10 @@ type Effort struct {
 	// IsBySweep reports that the symbolic search of this proof was the sweep.
 	IsBySweep bool `json:"by_sweep,omitempty"`
 
+	// IsWithoutClocks reports that the Proved properties hold whenever the countdowns expire, and so
+	// with any System.Drift.
+	IsWithoutClocks bool `json:"without_clocks,omitempty"`
+
 	// IsOfSystem reports that this search was one of the system itself, and not of a simpler one.
 	// Only then can Proved contain properties of ends and of infinite runs. If it has one of infinite
 	// runs, Fairness says for people which runs are fair.
@@ -189,7 +193,7 @@ func (r *reporter) spentShare() float64 {
 // describe adds how the Proved properties were proved.
 func (e *Effort) describe(proof *verdict.Proof) {
 	e.IsSymbolic, e.IsBySweep = proof.IsSymbolic, proof.IsBySweep
-	e.IsOfSystem = proof.IsOfSystem
+	e.IsOfSystem, e.IsWithoutClocks = proof.IsOfSystem, proof.IsWithoutClocks
 	if proof.IsOnSet {
 		e.OnSet = slices.Clone(e.Proved)
 	}

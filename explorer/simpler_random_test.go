@@ -22,7 +22,7 @@ func TestRandomSimplerProofs(t *testing.T) {
 	n := longtest.Scale[uint64](30, 1000)
 	compareMany(t, n, c.compare)
 	t.Logf("the proofs: %v", c.counts)
-	for _, kind := range []string{"symbolic", "explicit", "bag", "set", "fifo", "tcp", "drops", "duplicates", "partitions", "crashes", "restarts"} {
+	for _, kind := range []string{"symbolic", "explicit", "bag", "set", "fifo", "tcp", "drops", "duplicates", "partitions", "crashes", "restarts", "without clocks"} {
 		if n >= 1000 && !weakHash && c.counts[kind] == 0 {
 			t.Errorf("no proof is of the kind %q", kind)
 		}
@@ -139,6 +139,14 @@ func (c *simplerClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 	}
 	c.count(map[bool]string{true: "symbolic", false: "explicit"}[proof.IsSymbolic], sys.Network.String())
 	systems := map[string]model.System{"its own faults": sys}
+	if proof.IsWithoutClocks {
+		drifting := sys
+		drifting.Drift += 2
+		if fits(t, drifting, 4*small) {
+			systems["more drift"] = drifting
+			c.count("without clocks")
+		}
+	}
 	for _, kind := range proof.Unlimited {
 		name := kind.String()
 		if more := withMore(sys, kind); more.Check() == nil && fits(t, more, small) {

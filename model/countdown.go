@@ -101,6 +101,13 @@ func Countdowns(n Node) (expiries []NodeAction) {
 // budget in Outcome.Spends, and Site.Spent lists it as exhausted until the countdown is due. No system limits it.
 func Due(i int) Budget { return Budget(-1 - i) }
 
+// AsTimer is only for caulk's engine.
+// It returns an Expiry as an action that can happen whenever its countdown runs.
+func (a NodeAction) AsTimer() NodeAction {
+	a.Ticks, a.due = 0, NoBudget
+	return a
+}
+
 // begun adds the timing to the first result of a process.
 func (n *node) begun(r Result) Result {
 	mustNotRun(n.unexpiring, r.State)

@@ -12,11 +12,11 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// OverApproximations returns the over-approximations of a system that keep its budget of restarts,
-// the most relaxed first.
+// OverApproximations returns the over-approximations of a system that keep its budget of restarts
+// and its clocks, the most relaxed first.
 func OverApproximations(sys *model.System) (all []*model.System) {
 	for _, with := range refinements(sys, true) {
-		if !with.anyRestarts {
+		if !with.anyRestarts && !with.anyTime {
 			all = append(all, relax(*sys, with, noticed{}))
 		}
 	}

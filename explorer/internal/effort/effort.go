@@ -166,7 +166,7 @@ func (e *Effort) hurry() {
 
 func (e *Effort) isOver() bool {
 	isUnfinished := e.IsUnfinished != nil && !e.found.IsViolated() && e.IsUnfinished(e)
-	isDecided := e.decision.IsFinal && !isUnfinished
+	isDecided := e.decision.IsSettled() && !isUnfinished
 	isAbandoned := e.asker != nil && e.asker.stop != ""
 	return isDecided || isAbandoned || e.session.cut != "" || e.loop.err() != nil
 }

@@ -133,7 +133,7 @@ func (e *Effort) describe(result *verdict.Smaller, properties []model.Property, 
 	result.Activities = a.Findings.Activities
 	if a.Shown != nil {
 		result.States = a.Shown.States
-		result.Assumptions, _ = verdict.Premises(a.Shown, true)
+		result.Assumptions, _ = d.Premises(a.Shown, true)
 	}
 	if proof := a.Findings.Proof; d.UsesProof {
 		result.States, result.Activities = proof.Counts.States, proof.Activities

@@ -91,7 +91,7 @@ func Strategies() []Strategy {
 			Weights: Weights{Anything: 3, Proof: 4, Violation: 1, NoViolation: 4, SmallerProof: 4, SmallerBug: 4},
 		},
 		{
-			Name: SymbolicSearch, Run: (*Effort).proveSymbolically, After: 15,
+			Name: SymbolicSearch, Run: (*Effort).proveSymbolically, After: 15, IsNeeded: (*Effort).hasClocks,
 			Weights: Weights{Anything: 2, Proof: 2, Violation: 1, NoViolation: 2, SmallerProof: 1, SmallerBug: 1},
 		},
 		{

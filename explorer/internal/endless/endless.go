@@ -101,7 +101,7 @@ func (c *Continuation) spendUntil(total search.Work) (hasMore bool) {
 	isOver := func() bool {
 		// No search can prove liveness in an endless system, so the hunts get only some work for it.
 		isOnlyLiveness := e.Spent() >= c.lead() && !c.hasOpenSafety()
-		return isOnlyLiveness || e.Decision().IsFinal
+		return isOnlyLiveness || e.Decision().IsSettled()
 	}
 	hasMore = e.RunUntil(func() bool { return isOver() || e.Spent() >= total })
 	return hasMore && !isOver()

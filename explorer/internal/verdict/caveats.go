@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -81,8 +82,10 @@ func (j *judge) extent() string {
 	if j.found.IsComplete || j.IsByProof {
 		return ""
 	}
-	return ", as far as the search went"
+	return asFarAsSearched
 }
+
+const asFarAsSearched = ", as far as the search went"
 
 func (j *judge) checkProperties() {
 	for i, r := range j.Properties {
@@ -232,9 +235,13 @@ func (j *judge) addUnexercised(kind Kind, clause, cure string) {
 func (j *judge) checkTimers() {
 	var names []string
 	owners := map[string][]string{}
+	extents := map[string]string{}
 	for _, timer := range search.Timers(j.sys) {
 		if j.Evidence.Expired[timer] {
 			continue
+		}
+		if j.proof != nil && j.proof.Expired[timer] { // the proof cannot tell
+			extents[timer.Action] = asFarAsSearched
 		}
 		if owners[timer.Action] == nil {
 			names = append(names, timer.Action)
@@ -242,7 +249,7 @@ func (j *judge) checkTimers() {
 		owners[timer.Action] = append(owners[timer.Action], j.sys.NameOf(timer.Agent))
 	}
 	for _, name := range names {
-		text := fmt.Sprintf("no run lets the timer %q of %s expire%s: %s", name, printable.Enumerate(owners[name], "or"), j.extent(), j.timerCure())
+		text := fmt.Sprintf("no run lets the timer %q of %s expire%s: %s", name, printable.Enumerate(owners[name], "or"), cmp.Or(extents[name], j.extent()), j.timerCure())
 		j.Caveats = append(j.Caveats, Caveat{Kind: IdleTimer, Timer: name, Text: text})
 	}
 }

@@ -86,6 +86,11 @@ type Proof struct {
 	// proof covers ends and infinite runs. What it has tested is in the Direct findings.
 	IsOfSystem bool
 
+	// IsWithoutClocks says that a running countdown could expire at any moment. The timers that have
+	// expired there are in Expired, and not in the Evidence, because the clocks may not let them.
+	IsWithoutClocks bool
+	Expired         map[search.Activity]bool
+
 	IsSymbolic, IsBySweep, IsOnSet bool
 	Counts                         Counts
 }
@@ -160,8 +165,7 @@ func (d *Direct) IsViolated() bool {
 // With returns what two sets of findings show together. It modifies neither. Where only one of two findings can stay, the first does.
 func (f Findings) With(other Findings) Findings {
 	f.Direct = f.Direct.with(other.Direct)
-	// A report tells of one proof, so that of the most properties stays.
-	if f.Proof == nil || (other.Proof != nil && len(other.Proof.Covers) > len(f.Proof.Covers)) {
+	if f.Proof == nil || other.Proof.replaces(f.Proof) {
 		f.Proof = other.Proof
 	}
 	f.Refuted = merged(f.Refuted, other.Refuted, or)
@@ -175,6 +179,18 @@ func (f Findings) With(other Findings) Findings {
 		Reaching: merged(f.Sample.Reaching, other.Sample.Reaching, sum), Runs: merged(f.Sample.Runs, other.Sample.Runs, sum),
 	}
 	return f
+}
+
+// replaces reports whether a report should tell of a proof, which can be nil, in place of an earlier
+// one. A proof with clocks follows one without them only if that has left something open.
+func (p *Proof) replaces(earlier *Proof) bool {
+	if p == nil {
+		return false
+	}
+	if earlier.IsWithoutClocks && !p.IsWithoutClocks {
+		return len(p.Covers) >= len(earlier.Covers)
+	}
+	return len(p.Covers) > len(earlier.Covers)
 }
 
 // with is Findings.With. A search that has found a violation, or is exhausted, needs no other. So the report is that of this search alone.

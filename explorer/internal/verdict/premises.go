@@ -16,10 +16,11 @@ import (
 // premises finds what the result of a search that is over rests on.
 type premises struct{ *search.Search }
 
-// Premises returns the assumptions of a search that is over, and notes about them. isExhaustive is as for Of.
-func Premises(s *search.Search, isExhaustive bool) (assumptions, notes []string) {
+// Premises returns the assumptions of a decision about the system of a search that is over, and notes
+// about them. isExhaustive is as for Of.
+func (d *Decision) Premises(s *search.Search, isExhaustive bool) (assumptions, notes []string) {
 	r := premises{s}
-	assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.skippedMoves(), r.forcedActions(), r.arrivals(), r.strongFairness())
+	assumptions = slices.Concat(d.assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.skippedMoves(), r.forcedActions(), r.arrivals(), r.strongFairness())
 	if r.Left == 0 && isExhaustive && r.Panic == nil && r.Worst() < 0 {
 		assumptions = append(assumptions, DiskAssumptions(s)...)
 	}
@@ -34,7 +35,7 @@ func Premises(s *search.Search, isExhaustive bool) (assumptions, notes []string)
 }
 
 // assumptionsOf returns what a system assumes about faults, partitions and time.
-func assumptionsOf(sys *model.System) (assumptions []string) {
+func (d *Decision) assumptionsOf(sys *model.System) (assumptions []string) {
 	for _, a := range sys.Assumptions {
 		assumptions = append(assumptions, a.Name)
 	}
@@ -55,6 +56,7 @@ func assumptionsOf(sys *model.System) (assumptions []string) {
 		assumptions = append(assumptions, "timers expire only when no message can be delivered")
 	}
 	switch {
+	case d.IsWithoutClocks:
 	case sys.Drift > 0:
 		assumptions = append(assumptions, "clocks drift by at most "+printable.Plural(int64(sys.Drift), "tick"))
 	case sys.HasCountdowns():

@@ -34,18 +34,18 @@ func premises(r *explorer.Report, reader Reader) (lines []string) {
 	case isService(r):
 		add("faults allowed", servicetest.FaultsText(r.Params))
 	case r.Verdict == explorer.Holds && unlimited != "":
-		add("proved for", setting(r.Setting))
+		add("proved for", setting(r.Setting)+anyClocks(e))
 		add("with any number of", unlimited)
 		lines = append(lines, "other "+faults(without(r.Setting, e.AnyNumberOf)))
 	case r.Verdict == explorer.Holds:
-		add("proved for", setting(r.Setting))
+		add("proved for", setting(r.Setting)+anyClocks(e))
 		lines = append(lines, faults(r.Setting))
 	default:
 		if reader.Reader == knob.Test && r.Agents > 0 { // the command has a title
 			add("setting", setting(r.Setting))
 		}
 		lines = append(lines, faults(r.Setting))
-		add("proved", quoted(e.Proved, "and")+anyNumberOf(e))
+		add("proved", quoted(e.Proved, "and")+anyNumberOf(e)+anyClocks(e))
 	}
 	if reader.Reader == knob.Test { // the title of the command says so
 		add("only some agents can fail", failingAgents(without(r.Setting, e.AnyNumberOf)))
@@ -148,6 +148,13 @@ func anyNumberOf(e *explorer.Effort) string {
 		return ""
 	}
 	return ", with any number of " + printable.Enumerate(unlimitedFaults(e), "and")
+}
+
+func anyClocks(e *explorer.Effort) string {
+	if !e.IsWithoutClocks {
+		return ""
+	}
+	return ", whatever the clocks do"
 }
 
 // method says how a proof was made.

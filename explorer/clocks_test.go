@@ -1,0 +1,64 @@
+package explorer_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/model"
+)
+
+func assumesClocks(r *explorer.Report) bool {
+	return slices.ContainsFunc(r.Assumptions, func(a string) bool { return strings.HasPrefix(a, "clocks") })
+}
+
+func TestOnlyAProofWithoutClocksAssumesNoDrift(t *testing.T) {
+	readsNetwork := model.Always("few", func(v model.View) error { return errorIf(len(v.InFlight()) > 9) })
+	for _, properties := range [][]model.Property{{fine}, {fine, readsNetwork}} {
+		sys := withWheels(model.System{Agents: []model.Node{producer(4), remembering(), leasing(2)}, Properties: properties}, 12)
+		r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch, effort.Hunting))
+		isWhole := len(properties) == 1
+		if !r.Effort.IsWithoutClocks || (r.Verdict == explorer.Holds) != isWhole || assumesClocks(r) == isWhole {
+			t.Errorf("with %d properties: %s, assuming %q, after %+v", len(properties), r.Verdict, r.Assumptions, r.Effort)
+		}
+	}
+}
+
+type keptLease struct{ Beat, Lease model.Countdown }
+
+// keepingLease returns an agent whose beat renews its lease in time.
+func keepingLease() model.Node {
+	renew := func(s keptLease) (keptLease, []model.Message[int]) {
+		s.Beat.Start()
+		s.Lease.Start()
+		return s, nil
+	}
+	return model.Of(scripted[keptLease, int]{
+		fresh: func(model.ID, int) (keptLease, []model.Message[int]) { return renew(keptLease{}) },
+		actions: []model.Action[keptLease, int]{
+			model.Expiry("beat", 1, func(s *keptLease) *model.Countdown { return &s.Beat }, renew),
+			model.Expiry[keptLease, int]("lease ends", 3, func(s *keptLease) *model.Countdown { return &s.Lease }, nil),
+		},
+	})
+}
+
+func TestAnExpiryWithoutClocksRemovesNoCaveat(t *testing.T) {
+	sys := model.System{Agents: []model.Node{producer(4), remembering(), keepingLease()}, Properties: []model.Property{fine}}
+	complete := explore(t, sys, explorer.Options{})
+	r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch, effort.Hunting))
+	if len(r.Caveats) != 1 || !slices.Equal(r.Caveats, complete.Caveats) || r.NeverHappened != complete.NeverHappened || !assumesClocks(r) {
+		t.Errorf("the caveats are %v, with the note %q; want %v, with %q", r.Caveats, r.NeverHappened, complete.Caveats, complete.NeverHappened)
+	}
+
+	// With so many ticks, only the proof without clocks ends.
+	sys.Agents = append(sys.Agents, leasing(1<<20))
+	r = spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch, effort.Hunting))
+	isSample := func(c explorer.Caveat) bool {
+		return c.Timer == "lease ends" && strings.Contains(c.Text, "as far as the search went")
+	}
+	if r.Verdict != explorer.Holds || !r.Effort.IsWithoutClocks || !slices.ContainsFunc(r.Caveats, isSample) {
+		t.Errorf("%s, with the caveats %v", r.Verdict, r.Caveats)
+	}
+}
