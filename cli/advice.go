@@ -96,23 +96,32 @@ func timeForShortSearches(r *explorer.Report, o explorer.Options) time.Duration 
 // has not passed.
 func trySmaller(ctx context.Context, space *smaller.Space, o explorer.Options, states int64) (violated, passed []shortSearch) {
 	o.Checkpoint, o.CheapLabels, o.Graph, o.Explain, o.Cover = "", true, explorer.NoGraph, explorer.ExplainNever, false
-	_ = space.Climb(states, func(setting smaller.Setting, sys *model.System, limit int64) (smaller.Result, error) { // it fails only at the time limit
-		o.MaxStates = limit
-		r, err := explorer.Explore(ctx, *sys, o)
+	const searchesAtLimit, rank = 3, 2
+	ladder, most := space.Ladder(rank), states/searchesAtLimit
+	for states > 0 && ctx.Err() == nil {
+		rung := ladder.Next(smaller.Start{Setting: space.Lowest(), Rank: 1})
+		if rung == nil {
+			break
+		}
+		sys, _ := space.System(rung.Setting) // the ladder has made it before
+		o.MaxStates = max(1, min(states, most))
+		r, err := explorer.Explore(ctx, sys, o)
+		rung.HasEnded = true
 		if err != nil || ctx.Err() != nil {
-			return smaller.Result{HasEnded: true}, ctx.Err()
+			continue
 		}
+		states -= r.States
+		rung.Spent, rung.Work = r.States, r.States
 		switch {
-		case r.Violation != nil && r.TimeoutLimit != nil && setting.LowersTimeouts(): // the short search's own limit has stopped a timer
+		case r.Violation != nil && r.TimeoutLimit != nil && rung.Setting.LowersTimeouts(): // the short search's own limit has stopped a timer
 		case r.Violation != nil:
-			violated = append(violated, shortSearch{setting, r})
-		case command.EndedEarly(r):
-			return smaller.Result{Cost: r.States, HasEnded: r.Complete}, nil
-		case r.Verdict != explorer.Violated && r.Verdict != explorer.Untested:
-			passed = append(passed, shortSearch{setting, r})
+			violated = append(violated, shortSearch{rung.Setting, r})
+		case command.EndedEarly(r) && !r.Complete:
+			rung.HasEnded, rung.IsLost = false, true
+		case r.Verdict != explorer.Violated && r.Verdict != explorer.Untested && !command.EndedEarly(r):
+			passed = append(passed, shortSearch{rung.Setting, r})
 		}
-		return smaller.Result{Cost: r.States, HasEnded: true}, nil
-	})
+	}
 	return violated, passed
 }
 

@@ -65,10 +65,10 @@ func newSpender(ctx context.Context, sys *model.System, o Options, unit search.W
 	q := &x.question
 	*q = effort.Question{
 		System: sys, Properties: checkedBy(asked), Symmetry: o.Symmetry,
-		Work: work, Limit: work, Aim: effort.Aim(o.Aim), Strategies: effort.Strategies(), HeadStart: unit / 15,
+		Work: work, Limit: work, Aim: effort.Aim(o.Aim), Strategies: effort.Strategies(), HeadStart: effort.HeadStart.Of(unit),
 	}
 	if o.Aim == AimAtHolds || o.Aim == AimAtViolated { // the strategy that reaches this verdict has only a share
-		q.Limit = 3 * work
+		q.Limit = effort.AimedLimit * work
 	}
 	if asked.Sys.Caller.PermitsOtherCallers(q.Properties) {
 		q.Spare = o.Workers - 1

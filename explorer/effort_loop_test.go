@@ -127,7 +127,7 @@ func TestAViolationThatAProofMeetsGetsItsPath(t *testing.T) {
 	}, 1, 2)
 	for name, sys := range map[string]model.System{"a duplicate": duplicating, "a panic of the observer": observed} {
 		r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch))
-		if r.Violation == nil || r.Effort.FoundBy != effort.SymbolicSearch {
+		if r.Violation == nil || r.Effort.FoundBy != effort.SymbolicSearch.String() {
 			t.Errorf("%s: %s, with the notes %q", name, r.Verdict, r.Notes)
 		}
 	}

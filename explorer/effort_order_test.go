@@ -35,7 +35,7 @@ func TestSymbolicProofsOnQueues(t *testing.T) {
 	byOne := model.EachChange("by one", func(_ model.ID, before, after int) error { return errorIf(after != before+1) })
 	for _, c := range []struct {
 		property     model.Property
-		strategies   []string
+		strategies   []effort.Kind
 		coversLosses bool
 		fairness     string
 	}{
@@ -76,7 +76,7 @@ func TestSymbolicViolationsOfLiveness(t *testing.T) {
 
 	for _, sys := range []model.System{panics, beating, narrow} {
 		r := spend(t, sys, explorer.Options{}, 10*littleWork, only(effort.InOrder))
-		if r.Verdict != explorer.Violated || r.Effort.FoundBy != effort.InOrder {
+		if r.Verdict != explorer.Violated || r.Effort.FoundBy != effort.InOrder.String() {
 			t.Errorf("%s: %s, with %+v", sys.Properties[0].Name, r.Verdict, *r.Effort)
 		}
 	}
@@ -112,7 +112,7 @@ func TestTheRemedyFollowsFromWhatGrows(t *testing.T) {
 	} {
 		sys := systemOf(c.agent, remembering())
 		sys.Network, sys.Lossy, sys.Properties = model.Fifo, true, []model.Property{neverAt(2, -1)}
-		got := spend(t, sys, explorer.Options{}, 100*littleWork, []string{}).Effort.Remedy
+		got := spend(t, sys, explorer.Options{}, 100*littleWork, []effort.Kind{}).Effort.Remedy
 		got.Flags = nil
 		if diff := cmp.Diff(c.want, *got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)

@@ -2,7 +2,6 @@ package explorer
 
 import (
 	"fmt"
-	"math"
 	"os"
 	"time"
 
@@ -37,11 +36,11 @@ func (w watch) show(p search.Progress) {
 }
 
 func (w watch) progress(p search.Progress) Progress {
-	spent := float64(w.spent())
+	spent := w.spent()
 	return Progress{
 		States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: memory.InUse(), Elapsed: time.Since(w.started),
-		Step: w.step, Spent: min(1, spent/float64(w.question.Limit)), Violated: p.Violated,
-		EffortSpent: math.Ceil(100*spent/float64(w.question.Work)) / 100, IsCheckingLiveness: p.IsCheckingLiveness,
+		Step: w.step, Spent: min(1, float64(spent)/float64(w.question.Limit)), Violated: p.Violated,
+		EffortSpent: w.shareOf(spent), IsCheckingLiveness: p.IsCheckingLiveness,
 	}
 }
 

@@ -76,7 +76,7 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 	}
 	want, verdict := verdictsOf(sys)
 	happens := reference(sys).Activities
-	for _, step := range []string{effort.Hunting, effort.SymbolicSearch, effort.Skipping, effort.InOrder, effort.Sweep, effort.OnSet, effort.SmallerSearch, effort.BreadthFirst} {
+	for _, step := range []effort.Kind{effort.Hunting, effort.SymbolicSearch, effort.Skipping, effort.InOrder, effort.Sweep, effort.OnSet, effort.SmallerSearch, effort.BreadthFirst} {
 		o := explorer.Options{Seed: seed}
 		work := int64(littleWork)
 		switch step {
@@ -89,7 +89,7 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 		}
 		r := spend(t, sys, o, work, only(step))
 		comparePaths(t, sys, r)
-		happens.compareNote(t, step, r)
+		happens.compareNote(t, step.String(), r)
 		if r.Verdict != explorer.Incomplete && r.Verdict != verdict {
 			t.Errorf("%s: the verdict is %q, want %q", step, r.Verdict, verdict)
 		}
@@ -176,10 +176,10 @@ func fits(t *testing.T, sys model.System, states int64) bool {
 	return explore(t, sys, explorer.Options{KeepGoing: true, MaxStates: states, NoReduction: true, Workers: 1, CheapLabels: true}).Complete
 }
 
-func (c *effortClaims) count(step string, r *explorer.Report) {
+func (c *effortClaims) count(step effort.Kind, r *explorer.Report) {
 	c.proved.Add(int64(len(r.Effort.OnSet)))
 	if r.Violation != nil && step != effort.BreadthFirst {
-		map[string]*atomic.Int64{
+		map[effort.Kind]*atomic.Int64{
 			effort.Hunting: &c.hunted, effort.SymbolicSearch: &c.onSet, effort.Skipping: &c.onSet, effort.InOrder: &c.onSet,
 			effort.Sweep: &c.onSet, effort.OnSet: &c.onSet, effort.SmallerSearch: &c.inSmaller,
 		}[step].Add(1)

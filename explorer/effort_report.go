@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 )
@@ -79,19 +80,46 @@ type Effort struct {
 	// Smaller contains the smaller settings in which a property holds or is violated, in the order of their searches.
 	Smaller []SmallerSetting `json:"smaller"`
 
+	// Factors contains those of at least 1.5 that the smaller settings have measured, one for each value,
+	// and the highest first. It is nil if there is none, and unless the verdict is Incomplete.
+	Factors []Factor `json:"factors,omitempty"`
+
 	// Remedy is nil unless the work has run out before a proof.
 	Remedy *Remedy `json:"remedy,omitempty"`
 }
 
-// Remedy is a guess at what would lead to a proof. If it is zero, that is a larger effort.
+// Factor compares the work of two settings that differ in one value.
+type Factor struct {
+	Name string  `json:"name"` // as in SmallerSetting.Lowered
+	From int     `json:"from"`
+	To   int     `json:"to,omitempty"` // 0: a budget without a limit
+	Work float64 `json:"work"`         // the ratio
+
+	IsAtLeast bool `json:"at_least,omitempty"` // the search of the larger setting has not ended
+}
+
+// Remedy is a guess at what would lead to a proof. If it is zero, the effort has measured nothing.
 type Remedy struct {
 	Growing string `json:"growing,omitempty"`  // names a value that seems to grow without end, for people
 	PilesUp bool   `json:"piles_up,omitempty"` // the number of copies of a message seems to do so
 
 	// Lowered and Flags are as in a SmallerSetting, or nil. In that setting, the growth ends. If
-	// nothing grows, it is a setting that the effort has had too little work for.
+	// nothing grows, they are the setting of the Forecast. Lowered is nil for the system itself.
 	Lowered map[string]int `json:"lowered,omitempty"`
 	Flags   []string       `json:"flags,omitempty"`
+
+	// Forecast is nil if something grows, or if no proof seems to be within ten times the effort.
+	Forecast *Forecast `json:"forecast,omitempty"`
+}
+
+// Forecast is the least that a proof is expected to cost, with AimAtHolds. It follows from the work of
+// smaller settings, and can be far too low.
+type Forecast struct {
+	Effort      int   `json:"effort"`
+	MemoryBytes int64 `json:"memory_bytes"`
+
+	// Properties is as in Options. It is nil unless the forecast is only for the property of a fix.
+	Properties []string `json:"properties,omitempty"`
 }
 
 // SmallerSetting is the result of a smaller setting. It changes no verdict.
@@ -113,6 +141,16 @@ type SmallerSetting struct {
 	LacksFaults []string `json:"lacks_faults,omitempty"`
 	IdleTimers  []string `json:"idle_timers,omitempty"`
 	Unreached   []string `json:"unreached,omitempty"`
+
+	// ProvedBy names the search that has ended first, like Effort.FoundBy. Efforts is its work, and
+	// MemoryBytes an estimate of its memory. They are zero if no search has ended without a violation.
+	ProvedBy    string  `json:"proved_by,omitempty"`
+	Efforts     float64 `json:"efforts,omitempty"`
+	MemoryBytes int64   `json:"memory_bytes,omitempty"`
+
+	// HasBug is nil unless the system is a fixed twin. It reports whether the broken twin was seen to
+	// fail in this setting, if the fix is proved here.
+	HasBug *bool `json:"has_bug,omitempty"`
 }
 
 // report builds the report of an answer.
@@ -131,7 +169,7 @@ func (x *spender) report(a *effort.Answer, mode mode) (*Report, error) {
 func (r *reporter) addEffort(report *Report) (err error) {
 	x, a, f := r.spender, r.answer, &r.found
 	e := &Effort{
-		Amount: x.opts.Effort, Spent: r.spentShare(), Proved: r.decision.Proved, OnSet: []string{}, Smaller: smallerSettings(f.Smaller),
+		Amount: x.opts.Effort, Spent: x.shareOf(a.Spent), Proved: r.decision.Proved, OnSet: []string{}, Smaller: x.smallerSettings(f),
 		CompleteDepth: f.Depth, SampledMoves: f.Sample.Moves, SampledDepth: f.Sample.Deepest,
 	}
 	if len(f.Sample.Runs) > 0 {
@@ -158,10 +196,10 @@ func (r *reporter) addEffort(report *Report) (err error) {
 		}
 		for i, p := range checkedBy(r.Search) {
 			if report.Properties[i].Verdict == Incomplete {
-				report.Properties[i].WhyOpen = verdict.WhyOpen(p, f)
+				report.Properties[i].WhyOpen = verdict.WhyOpen(p, f, a.Factors == nil)
 			}
 		}
-		e.Remedy = x.remedyOf(a.Remedy)
+		e.Factors, e.Remedy = factorsOf(a.Factors), x.remedyOf(a.Remedy)
 		e.Stalls, err = r.stalls()
 	}
 	report.Effort, report.Seed = e, &x.opts.Seed
@@ -179,15 +217,30 @@ func (x *spender) remedyOf(found *effort.Remedy) *Remedy {
 	}
 	r := &Remedy{Growing: found.Growing, PilesUp: found.PilesUp}
 	sys, err := x.question.Space.System(found.Lowered)
-	if found.Lowered != nil && err == nil {
+	hasStep := found.Lowered != nil || found.Forecast != nil
+	if hasStep && err == nil {
 		r.Lowered, r.Flags = found.Lowered, timeouts.Flags(&sys)
+	}
+	if f := found.Forecast; f != nil {
+		r.Forecast = &Forecast{Effort: f.Effort, MemoryBytes: f.Memory, Properties: f.Properties}
 	}
 	return r
 }
 
-// spentShare returns Effort.Spent.
-func (r *reporter) spentShare() float64 {
-	return math.Ceil(100*float64(r.answer.Spent)/float64(r.spender.question.Work)) / 100
+// factorsOf returns Effort.Factors.
+func factorsOf(measured []smaller.Factor) (factors []Factor) {
+	for _, f := range measured {
+		if f.To == math.MaxInt {
+			f.To = 0
+		}
+		factors = append(factors, Factor{Name: f.Name, From: f.From, To: f.To, Work: math.Round(100*f.Work) / 100, IsAtLeast: f.IsAtLeast})
+	}
+	return factors
+}
+
+// shareOf returns Effort.Spent for some work.
+func (x *spender) shareOf(spent search.Work) float64 {
+	return math.Ceil(100*float64(spent)/float64(x.question.Work)) / 100
 }
 
 // describe adds how the Proved properties were proved.
@@ -204,12 +257,17 @@ func (e *Effort) describe(proof *verdict.Proof) {
 
 // smallerSettings returns Effort.Smaller. A setting can be searched again with more work, or for another property, so it leaves out
 // the results that repeat another.
-func smallerSettings(results []verdict.Smaller) []SmallerSetting {
+func (x *spender) smallerSettings(found *verdict.Findings) []SmallerSetting {
 	settings := []SmallerSetting{}
-	for _, s := range results {
+	for _, s := range found.Smaller {
 		setting := SmallerSetting{
 			Lowered: s.Lowered, Flags: timeouts.Flags(s.System), States: s.States,
 			Holds: append([]string{}, s.Holds...), Violated: append([]string{}, s.Violated...), Unreached: s.Unreached, IdleTimers: s.IdleTimers,
+			ProvedBy: s.Winner, Efforts: math.Ceil(1000*float64(s.Work)/float64(x.session.Unit)) / 1000, MemoryBytes: s.Memory,
+		}
+		if found.IsFix {
+			showsBug := func(other verdict.Smaller) bool { return other.ShowsBug && maps.Equal(other.Lowered, s.Lowered) }
+			setting.HasBug = new(slices.ContainsFunc(found.Smaller, showsBug))
 		}
 		for _, f := range s.LacksFaults {
 			setting.LacksFaults = append(setting.LacksFaults, f.Budget.String())

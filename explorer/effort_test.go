@@ -24,7 +24,7 @@ import (
 // littleWork is about a twentieth of a second.
 const littleWork = 50_000_000
 
-func spend(t *testing.T, sys model.System, o explorer.Options, work int64, strategies []string) *explorer.Report {
+func spend(t *testing.T, sys model.System, o explorer.Options, work int64, strategies []effort.Kind) *explorer.Report {
 	t.Helper()
 	r, err := explorer.ExploreWithWork(t.Context(), sys, o, work, strategies)
 	if err != nil {
@@ -33,8 +33,8 @@ func spend(t *testing.T, sys model.System, o explorer.Options, work int64, strat
 	return r
 }
 
-// only returns the names of the strategies that get all work, after a first search that stops soon.
-func only(strategies ...string) []string { return strategies }
+// only returns the strategies that get all work, after a first search that stops soon.
+func only(strategies ...effort.Kind) []effort.Kind { return strategies }
 
 func TestEffortChangesNoSmallSearch(t *testing.T) {
 	for _, sys := range []model.System{wiped(t, "mark2", 3), made(t, "mark3", model.Config{}), made(t, "twophase-blocking", model.Config{})} {

@@ -73,8 +73,7 @@ func TestProgressOfTwins(t *testing.T) {
 		if p.Broken.Violation.Moves != r.Broken.Violation.Moves || p.EffortSpent != r.Broken.Effort.Spent {
 			t.Errorf("the broken twin has spent %v, and its progress is %+v", r.Broken.Effort.Spent, p)
 		}
-		// The progress can be ahead, because the report does not count the comparison of the twins.
-		if last.Broken != nil || last.EffortSpent < r.Fixed.Effort.Spent-0.2 {
+		if last.Broken != nil || math.Abs(last.EffortSpent-r.Fixed.Effort.Spent) > 0.2 {
 			t.Errorf("the fixed twin has spent %v, and its progress is %+v", r.Fixed.Effort.Spent, last)
 		}
 	})

@@ -125,9 +125,9 @@ func (c *simplerClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 	if !fits(t, sys, small) {
 		return false
 	}
-	step := []string{effort.SymbolicSearch, effort.OnSet, effort.Sweep}[random.IntN(3)]
+	step := []effort.Kind{effort.SymbolicSearch, effort.OnSet, effort.Sweep}[random.IntN(3)]
 	if sys.Network.Ordered() && random.IntN(3) > 0 {
-		step = []string{effort.Skipping, effort.InOrder}[random.IntN(2)]
+		step = []effort.Kind{effort.Skipping, effort.InOrder}[random.IntN(2)]
 	}
 	spied, seen := s.in(sys)
 	proof, err := explorer.ProveSimpler(t.Context(), spied, random.IntN(2), step, littleWork)
@@ -160,7 +160,7 @@ func (c *simplerClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 		if truth.Halted > 0 {
 			t.Errorf("with %s, an agent halts", name)
 		}
-		truth.Activities.compareUnused(t, step+", with "+name, proof.Unused)
+		truth.Activities.compareUnused(t, step.String()+", with "+name, proof.Unused)
 		for _, text := range slices.Sorted(maps.Keys(want)) {
 			if !seen[text] {
 				t.Fatalf("%s, %+v, on a %s: with %s, the proof has missed %s", step, s, sys.Network, name, text)

@@ -77,7 +77,7 @@ func TestAProofIgnoresAPanicBeyondTheBudget(t *testing.T) {
 	givingUp.Properties = []model.Property{neverAt(1, 9)}
 
 	// The sweep finds no path, so it can only name a violation in a caveat.
-	for strategy, ifBroken := range map[string]explorer.Verdict{effort.Sweep: explorer.Incomplete, effort.SymbolicSearch: explorer.Violated} {
+	for strategy, ifBroken := range map[effort.Kind]explorer.Verdict{effort.Sweep: explorer.Incomplete, effort.SymbolicSearch: explorer.Violated} {
 		prove := func(sys model.System) *explorer.Report {
 			return spend(t, sys, explorer.Options{Depth: new(1)}, 40*littleWork, only(strategy))
 		}

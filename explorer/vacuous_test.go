@@ -170,7 +170,7 @@ func TestASampleSaysWhyACheckIsWeak(t *testing.T) {
 
 func TestAnEffortProvesNoMistakenProperty(t *testing.T) {
 	for _, p := range []model.Property{always(hasNo[*purse]), model.Sometimes("p", hasNo[*purse])} {
-		for _, step := range []string{effort.Hunting, effort.OnSet, effort.SmallerSearch} {
+		for _, step := range []effort.Kind{effort.Hunting, effort.OnSet, effort.SmallerSearch} {
 			sys := floored(spending(always(func(v model.View) bool { return coins(v) < 2 }), p))
 			sys.Properties[0].Name = "real"
 			r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork/10, only(step))
@@ -187,7 +187,7 @@ func TestAnEffortProvesNoMistakenProperty(t *testing.T) {
 }
 
 func TestAnEffortNamesAnAbsentRole(t *testing.T) {
-	for step, want := range map[string]explorer.Verdict{effort.Hunting: explorer.Incomplete, effort.OnSet: explorer.Holds, effort.SmallerSearch: explorer.Incomplete} {
+	for step, want := range map[effort.Kind]explorer.Verdict{effort.Hunting: explorer.Incomplete, effort.OnSet: explorer.Holds, effort.SmallerSearch: explorer.Incomplete} {
 		r := spend(t, floored(spending(always(hasNo[auditor]))), explorer.Options{Depth: new(1)}, littleWork/2, only(step))
 		if r.Verdict != want || !hasCaveat(r, explorer.CaveatAbsentRole, "p") || len(r.Effort.Smaller) > 0 {
 			t.Errorf("%s: %s, with %v and the smaller settings %v", step, r.Verdict, r.Caveats, r.Effort.Smaller)

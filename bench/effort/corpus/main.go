@@ -30,7 +30,7 @@ import (
 var (
 	seeds   = flag.Uint64("seeds", 1, "the number of seeds for each test")
 	seed    = flag.Uint64("seed", 0, "the first seed")
-	effort  = flag.Int("effort", 1, "the effort of each test")
+	effort  = flag.Int("effort", 1, "the factor for the effort of each test, which is 1 for most")
 	want    = flag.String("want", "right", "what the tests want: right, nothing or no-violation")
 	pattern = flag.String("run", "", "run only the tests whose names match")
 	checks  = flag.Bool("check", false, "fail if a result in releases.txt is lost")
@@ -114,21 +114,27 @@ func runChild(t *testing.T) {
 	if !exists {
 		t.Fatalf("there is no test %q", *child)
 	}
-	c.Options.Effort, c.Options.Seed, c.Options.Workers = *effort, *seed, 1
+	c.Options.Effort, c.Options.Seed, c.Options.Workers = *effort*max(1, c.Options.Effort), *seed, 1
 	c.Options.CheapLabels = true
 	if *want != "right" {
 		c.Want = scenario.Want{NoViolation: *want == "no-violation"}
 	}
-	c.Want.Check = printResult
+	own := c.Want.Check
+	c.Want.Check = func(r *explorer.Report) error {
+		printResult(r)
+		if own == nil {
+			return nil
+		}
+		return own(r)
+	}
 	scenario.Run(t, []scenario.Case{c})
 }
 
 // printResult prints the verdict, the work in efforts, the memory, and what has decided.
-func printResult(r *explorer.Report) error {
+func printResult(r *explorer.Report) {
 	work, by := 0.0, "the first search"
 	if e := r.Effort; e != nil {
 		work, by = e.Spent*float64(e.Amount), e.FoundBy
 	}
 	fmt.Printf("%s%-10s %4.2f %4d MB  %s\n", resultPrefix, r.Verdict, work, r.PeakMemoryBytes>>20, by)
-	return nil
 }

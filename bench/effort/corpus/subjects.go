@@ -1,10 +1,12 @@
 package main
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/bench/effort/corpus/assign"
 	"github.com/caulk-go/caulk/bench/effort/corpus/diverge"
 	"github.com/caulk-go/caulk/bench/effort/corpus/expect"
 	"github.com/caulk-go/caulk/bench/effort/corpus/handoff"
@@ -13,7 +15,9 @@ import (
 	"github.com/caulk-go/caulk/bench/effort/corpus/mesh"
 	"github.com/caulk-go/caulk/bench/effort/corpus/nonvoter"
 	"github.com/caulk-go/caulk/bench/effort/corpus/oneballot"
+	"github.com/caulk-go/caulk/bench/effort/corpus/preupgrade"
 	"github.com/caulk-go/caulk/bench/effort/corpus/reconfig"
+	"github.com/caulk-go/caulk/bench/effort/corpus/sequencer"
 	"github.com/caulk-go/caulk/bench/effort/corpus/staging"
 	"github.com/caulk-go/caulk/bench/effort/corpus/standby"
 	"github.com/caulk-go/caulk/bench/effort/corpus/timetravel"
@@ -36,7 +40,7 @@ import (
 
 // names returns those of all tests. Each begins with what its test wants: "holds/", "violated/",
 // "sample/" or "twins/". One that begins with "smaller/" wants a violation, which is much easier to
-// find in a smaller setting.
+// find in a smaller setting. One that begins with "part/" wants a proof in some smaller setting.
 func names() []string {
 	all := slices.Concat(slices.Collect(maps.Keys(cases())), slices.Collect(maps.Keys(pairs())))
 	slices.Sort(all)
@@ -48,7 +52,7 @@ func cases() map[string]scenario.Case {
 	all := map[string]scenario.Case{}
 	add := func(prefix string, want scenario.Want, systems map[string]explorer.Twin) {
 		for name, s := range systems { //tidy:unordered it fills a map
-			o := explorer.Options{Algorithm: s.Algorithm, Shift: needsShift(s.Algorithm)}
+			o := explorer.Options{Algorithm: s.Algorithm, Shift: needsShift(s.Algorithm), Effort: largerEfforts[prefix+name]}
 			all[prefix+name] = scenario.Case{Name: name, System: s.System, Options: o, Want: want}
 		}
 	}
@@ -56,7 +60,26 @@ func cases() map[string]scenario.Case {
 	add("violated/", scenario.Want{Verdict: explorer.Violated}, broken())
 	add("smaller/", scenario.Want{Verdict: explorer.Violated}, oversized())
 	add("sample/", scenario.Want{NoViolation: true}, unproved())
+	add("part/", provesPart("one leader", "terms", 2), map[string]explorer.Twin{"reconfig": variant(&reconfig.Algorithm, 1)})
 	return all
+}
+
+// largerEfforts contains those that are not 1.
+var largerEfforts = map[string]int{"holds/sequencer": 2}
+
+// provesPart wants a proof of a property in a setting with at least a value of a parameter. It states
+// no verdict, so the effort has no aim.
+func provesPart(property, param string, least int) scenario.Want {
+	isLarge := func(s explorer.SmallerSetting) bool {
+		value, isLowered := s.Lowered[param]
+		return slices.Contains(s.Holds, property) && (!isLowered || value >= least)
+	}
+	return scenario.Want{Check: func(r *explorer.Report) error {
+		if r.Verdict == explorer.Holds || slices.ContainsFunc(r.Effort.Smaller, isLarge) {
+			return nil
+		}
+		return fmt.Errorf("%q is proved in no setting with %s=%d", property, param, least)
+	}}
 }
 
 func correct() map[string]explorer.Twin {
@@ -67,6 +90,9 @@ func correct() map[string]explorer.Twin {
 	return map[string]explorer.Twin{
 		"abd":        withFaults(included("abd", model.Config{})),
 		"alllogs":    {System: allLogs(8)},
+		"assign2":    with(&assign.Algorithm, nil),
+		"assign3":    with(&assign.Algorithm, map[string]int{"workers": 3}),
+		"sequencer":  variant(sequencer.Algorithm(), 1),
 		"diverge":    variant(&diverge.Algorithm, 1),
 		"handoff":    variant(&handoff.Algorithm, 1),
 		"standby":    variant(&standby.Algorithm, 1),
@@ -176,6 +202,8 @@ func pairs() map[string]scenario.Twins {
 	} {
 		add(a.Name, variant(a, 0), variant(a, 1), property)
 	}
+	add("sequencer", variant(sequencer.Algorithm(), 0), variant(sequencer.Algorithm(), 1), "the sequencer knows every acknowledged write")
+	add("preupgrade", variant(preupgrade.Algorithm(), 0), variant(preupgrade.Algorithm(), 1), "a leader is elected")
 	reusing := func(fixed int) explorer.Twin {
 		return with(&expect.Algorithm, map[string]int{"fixed": fixed, "reuse": 1})
 	}

@@ -32,7 +32,7 @@ type transcript struct {
 }
 
 // spent returns a transcript.spend that leaves all properties open for a reason, and adds a smaller setting in which they hold.
-func spent(why string, smaller explorer.SmallerSetting) func(*explorer.Report) {
+func spent(why string, smaller explorer.SmallerSetting, remedy *explorer.Remedy, factors ...explorer.Factor) func(*explorer.Report) {
 	return func(r *explorer.Report) {
 		r.Bounds, r.Caveats = []explorer.Bound{{Name: explorer.BoundEffort, Limit: 1}}, nil
 		for i, p := range r.Properties {
@@ -42,6 +42,7 @@ func spent(why string, smaller explorer.SmallerSetting) func(*explorer.Report) {
 			}
 		}
 		r.Effort = &explorer.Effort{Amount: 1, Spent: 1, CompleteDepth: r.Depth, SampledMoves: 2_000_000, SampledDepth: 90, Smaller: []explorer.SmallerSetting{smaller}}
+		r.Effort.Factors, r.Effort.Remedy = factors, remedy
 	}
 }
 
@@ -66,6 +67,22 @@ var transcripts = map[string]transcript{
 	"effort": {algo: "mark4", options: explorer.Options{Depth: new(4)}, spend: spent(
 		"the proof is too large: it has met 41,210 states of agent 2, and 912 different messages",
 		explorer.SmallerSetting{Lowered: map[string]int{"agents": 2}, LacksFaults: []string{"crashes"}, IdleTimers: []string{"retry"}},
+		&explorer.Remedy{},
+	)},
+	"forecast": {algo: "mark4", options: explorer.Options{Depth: new(4)}, spend: spent(
+		"the proof is too large",
+		explorer.SmallerSetting{Lowered: map[string]int{"retries": 0}, HasBug: new(true)},
+		&explorer.Remedy{Flags: []string{"--algo", "mark4"}, Forecast: &explorer.Forecast{Effort: 3, MemoryBytes: 700_000_000}},
+		explorer.Factor{Name: "retries", From: 0, To: 1, Work: 104.2},
+		explorer.Factor{Name: "max-drops", From: 2, Work: 11.37},
+		explorer.Factor{Name: "agents", From: 2, To: 3, Work: 2},
+	)},
+	"unreachable": {algo: "mark4", options: explorer.Options{Depth: new(4)}, spend: spent(
+		"the proof is too large",
+		explorer.SmallerSetting{Lowered: map[string]int{"agents": 2}, HasBug: new(false)},
+		&explorer.Remedy{},
+		explorer.Factor{Name: "agents", From: 2, To: 3, Work: 2890, IsAtLeast: true},
+		explorer.Factor{Name: "status", From: 1, To: 2, Work: 1.96},
 	)},
 }
 

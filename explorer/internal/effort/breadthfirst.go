@@ -25,7 +25,7 @@ func (e *Effort) searchBreadthFirst(t *Turn) error {
 		if err := e.proveExplicitly(t); err != nil {
 			return err
 		}
-		t.step = BreadthFirst
+		t.step = BreadthFirst.String()
 	}
 	if !addsSymmetry {
 		return e.explore(t, task, (*Turn).Search)
@@ -49,7 +49,10 @@ func (e *Effort) explore(t *Turn, task Task, run func(*Turn, Task) (*search.Sear
 	if s.Cut == nil || (isDeepest && !isDropped) {
 		e.Show(s)
 	}
-	e.learn(slot, s, BreadthFirst)
+	e.learn(slot, s, BreadthFirst.String())
+	if s.Cut == nil {
+		e.won = t.win()
+	}
 	return nil
 }
 

@@ -53,9 +53,10 @@ type Answer struct {
 	// By property, a search that has reached it, and a hunt that suspects a stall.
 	Witnesses, Stalls map[string]*search.Search
 
-	Remedy *Remedy // or nil
-	Notes  []string
-	Spent  search.Work
+	Remedy  *Remedy          // or nil
+	Factors []smaller.Factor // that the smaller settings have measured, the highest first
+	Notes   []string
+	Spent   search.Work
 }
 
 // Effort is a question that is being answered.
@@ -66,26 +67,40 @@ type Effort struct {
 	asker   *Turn // the strategy of another effort whose work this one is, or nil
 	answer  Answer
 
+	// Of an effort for a smaller setting: the winner of a still smaller one, or nil; and whether it
+	// also looks for bugs, which the search breadth first finds best.
+	expected  *method
+	seeksBugs bool
+
 	// Each search of the system has an element of slots, which it replaces as it goes on.
 	slots    []verdict.Findings
 	found    verdict.Findings // of all slots
 	decision verdict.Decision
 
 	attempts   attempts
-	unfinished []unfinished
-	lacksHunts bool // they have ended before HuntEnough was done
-	hasFailed  bool // the search of another system has returned an error
+	climbers   []*climber // in the order in which they have begun
+	won        win        // the last search that has proved something
+	lacksHunts bool       // they have ended before HuntEnough was done
+	hasFailed  bool       // the search of another system has returned an error
 }
 
 // Answer spends the work of a question. The error is that of a search of the system itself.
 func (x *Session) Answer(q Question) (*Answer, error) {
+	x.reported = 0
 	e := x.Begin(q)
 	e.RunUntil(func() bool { return e.Spent() >= q.Limit })
 	if q.Aim == AtNoViolation {
 		e.HuntEnough(q.Work)
 	} else {
-		others := loop{slices.DeleteFunc(slices.Clone(e.loop.turns), func(t *Turn) bool { return t.isExtra && !t.isOver })}
-		e.run(others, func() bool { return others.spent() >= q.Limit })
+		others, limit := loop{}, q.Limit
+		for _, t := range e.loop.turns {
+			if t.isExtra && !t.isOver {
+				limit += t.work - t.received
+			} else {
+				others.turns = append(others.turns, t)
+			}
+		}
+		e.run(others, func() bool { return e.Spent() >= limit })
 	}
 	return e.End()
 }
@@ -95,7 +110,7 @@ func (x *Session) Begin(q Question) *Effort {
 	e := &Effort{Question: q, session: x}
 	e.answer.Witnesses, e.answer.Stalls = map[string]*search.Search{}, map[string]*search.Search{}
 	if x.StableCounts {
-		e.HeadStart = max(q.HeadStart, q.Work/15)
+		e.HeadStart = max(q.HeadStart, HeadStart.Of(q.Work))
 		e.attempts.keep = noticed{crashes: true, cuts: true}
 	}
 	for _, s := range q.Strategies {
@@ -108,15 +123,15 @@ func (x *Session) Begin(q Question) *Effort {
 // join adds a strategy to the loop, and returns its turn. It returns nil if the strategy has no
 // weight for the aim.
 func (e *Effort) join(s Strategy) *Turn {
-	weight := s.Weights.of(e.Aim)
+	weight := s.Weights[e.Aim]
 	if e.session.StableCounts {
-		weight = s.Weights.Stable
+		weight = s.Weights[withStableCounts]
 	}
 	if weight == 0 {
 		return nil
 	}
 	run := func(t *Turn) error { return s.Run(e, t) }
-	t := &Turn{Session: e.session, step: s.Name, weight: weight, after: search.Work(s.After) * e.HeadStart, run: run}
+	t := &Turn{Session: e.session, method: method{kind: s.Kind}, step: s.Kind.String(), weight: weight, after: search.Work(s.After) * e.HeadStart, run: run}
 	t.isNeeded, t.isExtra = s.IsNeeded, s.IsExtra
 	e.loop.turns = append(e.loop.turns, t)
 	return t
@@ -145,10 +160,13 @@ func (e *Effort) run(among loop, isDone func() bool) (hasMore bool) {
 		if t == nil || e.isOver() {
 			return false
 		}
-		before := t.work
-		t.resume("")
+		to := e.receiver(t)
+		if !slices.Contains(among.turns, to) {
+			to = t
+		}
+		work := t.pass(to)
 		if e.asker != nil {
-			e.asker.work += t.work - before
+			e.asker.work += work
 			e.asker.pause()
 		}
 	}
@@ -175,10 +193,10 @@ func (e *Effort) isOver() bool {
 // the attempts at a proof must not take that from them.
 func (e *Effort) HuntEnough(work search.Work) {
 	for _, t := range e.loop.turns {
-		if t.step != Hunting {
+		if t.kind != Hunting {
 			continue
 		}
-		hasEnough := func() bool { return t.work >= work*2/3 }
+		hasEnough := func() bool { return t.work >= work-withoutHunts.Of(work) }
 		e.run(loop{[]*Turn{t}}, func() bool { return hasEnough() || e.decision.IsFinal })
 		e.lacksHunts = t.isOver && !hasEnough()
 	}
@@ -193,17 +211,21 @@ func (e *Effort) End() (*Answer, error) {
 		endedBy = search.OutOfMemory
 	}
 	// The work of stopping does not count, because a hunt in the background has none.
-	spent := e.Spent()
+	spent := e.Spent() - x.Unpaid
+	x.reported = x.spent - x.Unpaid
+	if lead := e.lead(); lead != nil {
+		lead.addWhole()
+	}
 	if err := e.stop(endedBy); err != nil {
 		return nil, err
 	}
 	if e.answer.Shown == nil { // it was dropped, or has not begun
-		s, err := x.Alone(BreadthFirst).Search(Task{System: e.System, Properties: e.Properties, Symmetry: e.Symmetry, Work: e.HeadStart, isBrief: true})
+		s, err := x.Alone(BreadthFirst.String()).Search(Task{System: e.System, Properties: e.Properties, Symmetry: e.Symmetry, Work: e.HeadStart, isBrief: true})
 		if err != nil {
 			return nil, err
 		}
 		e.Show(s)
-		e.learn(e.Slot(), s, BreadthFirst)
+		e.learn(e.Slot(), s, BreadthFirst.String())
 	}
 	if x.hasDropped {
 		cure := "another machine"
@@ -217,6 +239,9 @@ func (e *Effort) End() (*Answer, error) {
 	a := &e.answer
 	if endedBy == search.OutOfWork && !e.decision.IsFinal {
 		a.Remedy = e.findRemedy()
+	}
+	if lead := e.lead(); lead != nil && !e.decision.IsFinal {
+		a.Factors = lead.ladder.Forecaster().Factors(leastFactor)
 	}
 	a.Findings, a.Spent = e.found, spent
 	a.Findings.IsEffort = x.searches > 1 || !e.decision.IsFinal
@@ -242,19 +267,33 @@ func (e *Effort) stop(cut string) error {
 // Ask spends a part of a strategy's work on another system, with the strategies of an effort, for as long as wants returns true for the
 // work so far. The Shown search of the answer can be nil. The error is ErrStopped, or that of a search of this system.
 func (t *Turn) Ask(sys *model.System, properties []model.Property, aim Aim, wants func(spent search.Work) bool) (*Answer, error) {
-	if cmp.Or(t.stop, t.cut) != "" {
+	if t.isStopped() {
 		return nil, ErrStopped
 	}
-	e := t.Begin(Question{System: sys, Properties: SameIn(sys, properties), Work: t.Unit, Aim: aim, Strategies: Strategies(), HeadStart: t.Unit / 200})
+	e := t.begin(sys, properties, aim)
+	e.RunUntil(func() bool { return !wants(e.Spent()) })
+	return e.abandon()
+}
+
+// isStopped reports whether the strategy can begin no search.
+func (t *Turn) isStopped() bool { return cmp.Or(t.stop, t.cut) != "" }
+
+// begin returns an effort for another system, whose work is that of the strategy. Its abandon must be called.
+func (t *Turn) begin(sys *model.System, properties []model.Property, aim Aim) *Effort {
+	q := Question{System: sys, Properties: SameIn(sys, properties), Work: t.Unit, Aim: aim, Strategies: Strategies()}
+	q.HeadStart = smallerHeadStart.Of(t.Unit)
+	e := t.Begin(q)
 	e.answer.Witnesses = nil // no report shows them
 	for _, inner := range e.loop.turns {
 		inner.step = t.step
 	}
-	before := t.work
 	e.asker = t
-	e.RunUntil(func() bool { return !wants(e.Spent()) })
+	return e
+}
+
+// abandon is End for an effort that no report shows.
+func (e *Effort) abandon() (*Answer, error) {
 	err := e.stop(search.Interrupt)
-	t.work = before + e.Spent()
 	e.answer.Findings, e.answer.Spent = e.found, e.Spent()
 	return &e.answer, err
 }

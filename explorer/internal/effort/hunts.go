@@ -44,19 +44,19 @@ func (e *Effort) walkLong(t *Turn) error {
 	for n := uint64(0); ; n++ {
 		slot := e.Slot()
 		s, err := t.Search(Task{System: e.System, Properties: e.Properties, Work: t.Unit, Seed: t.Seed<<16 + n, Explore: hunt.Long, tell: e.listener(slot)})
-		goesOn, err := e.endHunt(t, slot, s, err, LongWalks)
+		goesOn, err := e.endHunt(t, slot, s, err, LongWalks.String())
 		if !goesOn {
 			return err
 		}
 	}
 }
 
-// planHunt returns the hunt with a number. The first is short, because a second seed finds more than the same work in the first.
+// planHunt returns the hunt with a number. The first is short.
 func (e *Effort) planHunt(t *Turn, n int) *plannedHunt {
 	h := &plannedHunt{suspected: e.suspected()}
 	h.Task = Task{System: e.System, Properties: e.Properties, Work: t.Unit, Seed: t.Seed<<16 + uint64(n)}
 	if n == 0 {
-		h.Work = max(1, t.Unit/7)
+		h.Work = firstHunt.Of(t.Unit)
 	}
 	h.Explore = func(s *search.Search) (err error) {
 		h.order, err = hunt.Hunt(s, hunt.Options{Shift: t.Shift, Suspected: h.suspected})
@@ -81,7 +81,7 @@ func (e *Effort) nextHunt(t *Turn, n int) (h *plannedHunt, b *background) {
 	}
 	for n > 0 && len(t.ahead) < e.Spare && !t.hasDropped {
 		later := n + 1 + len(t.ahead)
-		if search.Work(later-1)*t.Unit >= e.Work/2 {
+		if search.Work(later-1)*t.Unit >= huntsAhead.Of(e.Work) {
 			break
 		}
 		t.ahead = append(t.ahead, t.startAhead(e.planHunt(t, later)))

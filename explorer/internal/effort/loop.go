@@ -16,6 +16,7 @@ var ErrStopped = errors.New("the effort is over")
 // Turn is a strategy at work.
 type Turn struct {
 	*Session
+	method        // with the relaxations of its last attempt
 	step   string // what it is doing, for the progress
 	weight float64
 	after  search.Work // the work of the loop before which it waits
@@ -27,6 +28,10 @@ type Turn struct {
 
 	work   search.Work
 	waited search.Work // see Wait
+	memory int64       // the most that one of its searches has held
+
+	given, received search.Work // in the slices that it has passed to others, and in theirs
+
 	isOver bool
 	err    error
 	stop   string // the name of the cut that ends all its searches, or ""
@@ -43,6 +48,21 @@ type loop struct{ turns []*Turn }
 func (l *loop) spent() (work search.Work) {
 	for _, t := range l.turns {
 		work += t.work
+	}
+	return work
+}
+
+// paid returns the work in the slices of the strategy, whoever has done it.
+func (t *Turn) paid() search.Work { return t.work - t.received + t.given }
+
+// pass gives the strategy's next slice to another, or to itself, and returns the work in it.
+func (t *Turn) pass(to *Turn) search.Work {
+	before := to.work
+	to.resume("")
+	work := to.work - before
+	if to != t {
+		t.given += work
+		to.received += work
 	}
 	return work
 }
@@ -143,8 +163,8 @@ func (t *Turn) replace(other *Turn) (giveBack func()) {
 }
 
 // progress returns the work for its weight, by which the loop chooses a strategy.
-func (t *Turn) progress() float64 { return float64(t.work+t.waited) / t.weight }
+func (t *Turn) progress() float64 { return float64(t.paid()+t.waited) / t.weight }
 
 func (t *Turn) setWeight(weight, progress float64) {
-	t.weight, t.waited = weight, search.Work(progress*weight)-t.work
+	t.weight, t.waited = weight, search.Work(progress*weight)-t.paid()
 }

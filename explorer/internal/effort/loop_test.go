@@ -3,6 +3,7 @@ package effort
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -57,7 +58,7 @@ func working(weight float64, after int, slice func(s *search.Search)) Strategy {
 		}
 		return nil
 	}
-	return Strategy{Weights: Weights{Anything: weight}, After: after, Run: func(e *Effort, t *Turn) error {
+	return Strategy{Weights: Weights{AtAnything: weight}, After: after, Run: func(e *Effort, t *Turn) error {
 		_, err := t.Search(Task{System: e.System, Explore: explore})
 		return err
 	}}
@@ -91,7 +92,7 @@ func TestTheNextSliceGoesToTheLeastWorkForItsWeight(t *testing.T) {
 func TestAnErrorEndsAllStrategies(t *testing.T) {
 	broken := errors.New("a handler is not pure")
 	slices := 0
-	failing := Strategy{Weights: Weights{Anything: 1}, After: 1, Run: func(*Effort, *Turn) error { return broken }}
+	failing := Strategy{Weights: Weights{AtAnything: 1}, After: 1, Run: func(*Effort, *Turn) error { return broken }}
 	if _, err := answer(t, 100, working(1, 0, func(*search.Search) { slices++ }), failing); err != broken || slices > 4 {
 		t.Errorf("the error is %v, after %d slices of the other strategy", err, slices)
 	}
@@ -160,7 +161,7 @@ func TestASearchThatMakesRoomIsNotDropped(t *testing.T) {
 
 // A hunt in the background needs no work to stop, so that work would depend on the workers.
 func TestTheWorkOfStoppingIsNotSpent(t *testing.T) {
-	slowToStop := Strategy{Weights: Weights{Anything: 1}, Run: func(e *Effort, t *Turn) error {
+	slowToStop := Strategy{Weights: Weights{AtAnything: 1}, Run: func(e *Effort, t *Turn) error {
 		defer t.count(testUnit)
 		return working(1, 0, func(*search.Search) {}).Run(e, t)
 	}}
@@ -194,4 +195,27 @@ func TestAStrategyReplacesAnother(t *testing.T) {
 	check("meanwhile", 30, 0, 30)
 	giveBack()
 	check("afterwards", 10, 20, 30)
+}
+
+func TestProversGiveToTheWinnerAndHuntsKeepTheirShare(t *testing.T) {
+	got := map[Kind]float64{}
+	var strategies []Strategy
+	for _, kind := range []Kind{BreadthFirst, Hunting, Sweep, OnSet} {
+		s := working(1, 0, func(*search.Search) { got[kind]++ })
+		s.Kind = kind
+		strategies = append(strategies, s)
+	}
+	x := &Session{Ctx: t.Context(), Engine: plainEngine{}, Unit: testUnit}
+	e := x.Begin(Question{System: &model.System{Agents: []model.Node{model.Of(ticking{})}}, Strategies: strategies})
+	e.expected = &method{kind: Sweep}
+	const total = 3200
+	e.RunUntil(func() bool { return e.Spent() >= total*x.slice() })
+	if _, err := e.abandon(); err != nil {
+		t.Fatal(err)
+	}
+	for kind, want := range map[Kind]float64{BreadthFirst: 100, Hunting: 800, Sweep: 2200, OnSet: 100} {
+		if math.Abs(got[kind]-want) > 12 {
+			t.Errorf("%s gets %v of %d slices, want %v", kind, got[kind], total, want)
+		}
+	}
 }

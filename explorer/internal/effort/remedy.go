@@ -19,20 +19,23 @@ type Remedy struct {
 	Growing string // a value that seems to grow without end, or ""
 	PilesUp bool   // the number of copies of a message does
 
-	// Lowered is a setting in which that ends. If nothing grows, it is one that the smaller settings
-	// have had too little work for. It can be nil.
+	// Lowered is a setting in which that ends. If nothing grows, it is the one of the forecast. It is
+	// nil for the system itself.
 	Lowered smaller.Setting
+
+	Forecast *Forecast // nil if none is within reach
 
 	isOfObserver bool // Growing is in the observer's state
 }
 
-func (r Remedy) isEndless() bool { return r.Growing != "" || r.PilesUp }
-
-// unfinished is a smaller setting for which a climb has lacked work.
-type unfinished struct {
-	setting smaller.Setting
-	lacks   int // see smaller.Result
+// Forecast is the least that a proof is expected to cost; see explorer.Forecast.
+type Forecast struct {
+	Effort     int
+	Memory     int64
+	Properties []string
 }
+
+func (r Remedy) isEndless() bool { return r.Growing != "" || r.PilesUp }
 
 // keepsGrowing is the text of an obstacle.
 const keepsGrowing = "the agents keep reaching new states, as they do if a counter has no limit"
@@ -60,13 +63,40 @@ func (e *Effort) findRemedy() *Remedy {
 	if r.isEndless() {
 		return new(e.withLimits(r, space))
 	}
-	candidates := slices.DeleteFunc(slices.Clone(e.unfinished), func(u unfinished) bool {
-		return space.Check(u.setting) != nil || e.hasProofIncluding(u.setting, open)
-	})
-	if len(candidates) > 0 {
-		r.Lowered = slices.MinFunc(candidates, func(a, b unfinished) int { return cmp.Compare(a.lacks, b.lacks) }).setting
+	if lead := e.lead(); lead != nil {
+		lead.addStep(&r, space)
 	}
 	return &r
+}
+
+// addStep adds the best step whose forecast is within reach, and likely to be enough: the system
+// itself, or else the largest of the settings that lack least.
+func (c *climber) addStep(r *Remedy, space *smaller.Space) {
+	e, forecaster := c.effort, c.ladder.Forecaster()
+	steps := c.ladder.Frontier()
+	slices.SortStableFunc(steps, func(a, b smaller.Rung) int {
+		return cmp.Or(cmp.Compare(a.Lacks, b.Lacks), cmp.Compare(forecaster.Of(b.Setting).Work, forecaster.Of(a.Setting).Work))
+	})
+	for _, step := range slices.Insert(steps, 0, smaller.Rung{}) {
+		f, isWhole := forecaster.Of(step.Setting), len(step.Setting) == 0
+		amount := math.Ceil(f.Work * withOthers / float64(e.session.Unit))
+		isInReach := amount > 0 && amount*float64(e.session.Unit) <= reachOfWork*float64(e.Work) && f.Memory <= reachOfMemory
+		isLikely := f.Most*withOthers <= AimedLimit*amount*float64(e.session.Unit)
+		isRefuted := isWhole && c.hasFailedWhole
+		if !isInReach || !isLikely || isRefuted || space.Check(step.Setting) != nil {
+			continue
+		}
+		r.Forecast = &Forecast{Effort: int(amount), Memory: int64(f.Memory)}
+		if !isWhole {
+			r.Lowered = step.Setting
+		} else if e.Limit > e.Work { // this amount has just failed
+			r.Forecast.Effort = max(r.Forecast.Effort, int(e.Work/e.session.Unit)+1)
+		}
+		if c.isFix && len(c.Properties) == 1 && len(e.Properties) > 1 {
+			r.Forecast.Properties = []string{c.Properties[0].Name}
+		}
+		return
+	}
 }
 
 // pump looks for what grows in a setting. Its work is not part of the effort.
@@ -77,7 +107,7 @@ func (e *Effort) pump(setting smaller.Setting) Remedy {
 	}
 	var r Remedy
 	x := e.session
-	_, err = x.Alone("the next step").Search(Task{System: &sys, Work: max(1, x.Unit/64), Explore: func(s *search.Search) error {
+	_, err = x.Alone("the next step").Search(Task{System: &sys, Work: pumping.Of(x.Unit), Explore: func(s *search.Search) error {
 		found, err := advice.Pump(s, x.Shift)
 		r = Remedy{Growing: found.Value, PilesUp: found.PilesUp, isOfObserver: found.IsOfObserver}
 		return err
@@ -117,12 +147,4 @@ func (e *Effort) withLimits(r Remedy, space *smaller.Space) Remedy {
 	}
 	r.Lowered = limits
 	return r
-}
-
-// hasProofIncluding reports whether some properties hold in a setting that is at least as large as
-// another.
-func (e *Effort) hasProofIncluding(setting smaller.Setting, properties []model.Property) bool {
-	return slices.ContainsFunc(e.found.Smaller, func(s verdict.Smaller) bool {
-		return s.Lowered.Includes(setting) && all(properties, func(p model.Property) bool { return slices.Contains(s.Holds, p.Name) })
-	})
 }

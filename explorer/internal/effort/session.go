@@ -42,7 +42,11 @@ type Session struct {
 	// WantsActivities adds them to the findings of each proof that has only paths of the system.
 	WantsActivities bool
 
+	// Unpaid is the work of a strategy that counts neither for the effort nor for its progress.
+	Unpaid search.Work
+
 	spent      search.Work
+	reported   search.Work // the work in the report, once the effort is over; later searches add nothing
 	searches   int
 	cut        string // the name of the cut by which the time limit or an interrupt has ended a search, or ""
 	hasDropped bool   // a search has ended for lack of memory
@@ -59,8 +63,8 @@ type running struct {
 	turn   *Turn
 }
 
-// slice is the work after which a search pauses. It is small, so that the strategies also share the little work of a smaller setting.
-func (x *Session) slice() search.Work { return max(1, x.Unit/1000) }
+// slice is the work after which a search pauses.
+func (x *Session) slice() search.Work { return slice.Of(x.Unit) }
 
 // Alone returns a turn that never pauses, for searches outside a loop.
 func (x *Session) Alone(step string) *Turn { return &Turn{Session: x, step: step} }
@@ -102,9 +106,10 @@ func (t *Turn) Search(task Task) (*search.Search, error) {
 	var counted search.Work
 	t.running = append(t.running, running{s, t})
 	s.MakeRoom = func() bool { return t.makeRoom(s) }
-	t.Engine.Attend(s, t.step, func() search.Work { return t.spent + s.Work() - counted })
+	t.Engine.Attend(s, t.step, func() search.Work { return cmp.Or(t.reported, t.spent-t.Unpaid+s.Work()-counted) })
 	t.watch(s, task, func(n news) string {
 		counted += n.work
+		t.memory = max(t.memory, s.Bytes())
 		return t.take(task, n)
 	})
 	err = t.Engine.Run(s, exploreOf(task))
@@ -192,6 +197,7 @@ func (t *Turn) count(work search.Work) {
 func (t *Turn) finish(s *search.Search, work search.Work) {
 	t.count(work)
 	t.searches++
+	t.memory = max(t.memory, s.Bytes())
 	s.MaxWork, s.GivesUp, s.Yield, s.MakeRoom = 0, nil, nil, nil
 	s.Progress, s.Sys.Caller.Pulse = nil, nil
 	switch {
@@ -223,8 +229,8 @@ func (x *Session) makeRoom(s *search.Search) bool {
 
 // Follow makes the moves of a script in a system, and evaluates some properties.
 func (t *Turn) Follow(sys *model.System, properties []model.Property, script hunt.Script) (*search.Search, error) {
-	const ofMove = 100_000                              // all moves of its state are listed
-	most := Unit/100 + ofMove*search.Work(script.Len()) // a system can have very many starts
+	const ofMove = 100_000                                        // all moves of its state are listed
+	most := following.Of(Unit) + ofMove*search.Work(script.Len()) // a system can have very many starts
 	return t.FollowWithin(most, sys, properties, script)
 }
 

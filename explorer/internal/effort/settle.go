@@ -36,9 +36,6 @@ func guessSizeOf(t *Turn, task Task) (guess size, err error) {
 	return guess, err
 }
 
-// mostInWalk limits the work of the walks, because the handlers of libraries can be slow.
-const mostInWalk = Unit / 50
-
 // guessSize makes the walks in a search whose agents have started.
 //
 // The first walk makes only faults, because an agent may count its restarts only until it has decided.
@@ -58,7 +55,7 @@ func guessByWalk(s *search.Search, onlyFaults bool) (size, error) {
 	var news [2]int
 	err := s.Sys.Caller.Watched(func() error {
 		for i := 0; i < 2*half; i++ {
-			if s.Work() > mostInWalk || s.Interrupted() {
+			if s.Work() > sizeWalks.Of(Unit) || s.Interrupted() {
 				return search.ErrCut
 			}
 			s.Charge(search.Move, 1)

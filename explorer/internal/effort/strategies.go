@@ -1,45 +1,41 @@
 package effort
 
-// Aim is the verdict that an effort is expected to reach. It chooses the weights of the strategies.
-type Aim int
+// Kind identifies what a strategy does.
+type Kind int
 
-// The aims. The first four are those of explorer.Aim.
+// The kinds. The last three are those of package twins.
 const (
-	AtAnything Aim = iota
-	AtProof
-	AtViolation
-	AtNoViolation
+	BreadthFirst Kind = iota
+	Hunting
+	LongWalks
+	SymbolicSearch
+	Skipping
+	InOrder
+	Sweep
+	OnSet
+	SmallerSearch
 
-	// A smaller setting gets little work, which the other strategies must not dilute. A search
-	// breadth first finds most of its bugs; see the rows "smaller/" of the corpus.
-	AtSmallerProof
-	atSmallerBug
+	OtherTwin
+	SmallerFailures
+	SmallerFixes
 )
 
-// Weights contains the share of the work that a strategy gets for each aim, relative to the other
-// strategies. With 0, it does not run.
-type Weights struct {
-	Anything, Proof, Violation, NoViolation float64
-	SmallerProof, SmallerBug                float64
-
-	Stable float64 // with Session.StableCounts, whatever the aim is
+// String returns the name of its step in the progress and in reports.
+func (k Kind) String() string {
+	return [...]string{
+		BreadthFirst: "breadth first", Hunting: "hunting", LongWalks: "long walks", SymbolicSearch: "symbolic search",
+		Skipping: "skipping messages", InOrder: "symbolic search in order", Sweep: "sweep", OnSet: "on a set",
+		SmallerSearch: "smaller settings", OtherTwin: "a path of the other twin", SmallerFailures: "smaller failures",
+		SmallerFixes: "smaller settings",
+	}[k]
 }
 
-// Always returns the same weight for all aims.
-func Always(weight float64) Weights {
-	return Weights{weight, weight, weight, weight, weight, weight, weight}
-}
-
-func (w Weights) of(aim Aim) float64 {
-	return [...]float64{
-		AtAnything: w.Anything, AtProof: w.Proof, AtViolation: w.Violation, AtNoViolation: w.NoViolation,
-		AtSmallerProof: w.SmallerProof, atSmallerBug: w.SmallerBug,
-	}[aim]
-}
+// proves reports whether the strategy can prove the system of its effort.
+func (k Kind) proves() bool { return k == BreadthFirst || (k >= SymbolicSearch && k <= OnSet) }
 
 // Strategy is a way to spend work.
 type Strategy struct {
-	Name    string // of its step in the progress
+	Kind    Kind
 	Weights Weights
 
 	// After is the work of all strategies before it begins, in multiples of Question.HeadStart.
@@ -56,63 +52,25 @@ type Strategy struct {
 	Run func(*Effort, *Turn) error
 }
 
-// The names of the strategies.
-const (
-	BreadthFirst   = "breadth first"
-	Hunting        = "hunting"
-	LongWalks      = "long walks"
-	SymbolicSearch = "symbolic search"
-	Skipping       = "skipping messages"
-	InOrder        = "symbolic search in order"
-	Sweep          = "sweep"
-	OnSet          = "on a set"
-	SmallerSearch  = "smaller settings"
-)
+// NewStrategy returns one with the weights of its kind, which begins after the head start.
+func NewStrategy(kind Kind, run func(*Effort, *Turn) error) Strategy {
+	return Strategy{Kind: kind, Weights: weights[kind], After: 1, Run: run}
+}
 
-// Strategies returns those of an effort. The weights were fitted to bench/effort/corpus.
+// Strategies returns those of an effort.
 //
 // The symbolic search has a second row, because the most relaxed system can be too large where a less relaxed one is not.
 func Strategies() []Strategy {
 	return []Strategy{
-		{
-			Name: BreadthFirst, Run: (*Effort).searchBreadthFirst,
-			Weights: Weights{Anything: 4, Proof: 4, Violation: 1, NoViolation: 2, SmallerProof: 2, SmallerBug: 16, Stable: 8},
-		},
-		{
-			Name: Hunting, Run: (*Effort).hunt, After: 1,
-			Weights: Weights{Anything: 6, Proof: 1, Violation: 12, NoViolation: 8, SmallerProof: 0.5, SmallerBug: 1, Stable: 6},
-		},
-		{
-			Name: LongWalks, Run: (*Effort).walkLong, After: 1,
-			Weights: Weights{Anything: 0.25, Proof: 0.1, Violation: 0.5, NoViolation: 0.25, SmallerProof: 0.05, SmallerBug: 0.05, Stable: 0.25},
-		},
-		{
-			Name: SymbolicSearch, Run: (*Effort).proveSymbolically, After: 1,
-			Weights: Weights{Anything: 3, Proof: 4, Violation: 1, NoViolation: 4, SmallerProof: 4, SmallerBug: 4},
-		},
-		{
-			Name: SymbolicSearch, Run: (*Effort).proveSymbolically, After: 15, IsNeeded: (*Effort).hasClocks,
-			Weights: Weights{Anything: 2, Proof: 2, Violation: 1, NoViolation: 2, SmallerProof: 1, SmallerBug: 1},
-		},
-		{
-			Name: Skipping, Run: (*Effort).proveBySkipping, After: 15, IsNeeded: (*Effort).needsSkips, IsExtra: true,
-			Weights: Weights{Anything: 3, Proof: 8, Violation: 0.5, NoViolation: 3, SmallerProof: 2, SmallerBug: 2},
-		},
-		{
-			Name: InOrder, Run: (*Effort).proveInOrder, After: 15, IsNeeded: (*Effort).needsOrder, IsExtra: true,
-			Weights: Weights{Anything: 3, Proof: 8, Violation: 0.5, NoViolation: 3, SmallerProof: 2, SmallerBug: 2},
-		},
-		{
-			Name: Sweep, Run: (*Effort).proveBySweep, After: 3,
-			Weights: Weights{Anything: 4, Proof: 3, Violation: 0.5, NoViolation: 2, SmallerProof: 1, SmallerBug: 1},
-		},
-		{
-			Name: OnSet, Run: (*Effort).proveExplicitly, After: 1,
-			Weights: Weights{Anything: 4, Proof: 4, Violation: 1, NoViolation: 2, SmallerProof: 4, SmallerBug: 2},
-		},
-		{
-			Name: SmallerSearch, Run: (*Effort).searchSmaller, After: 1,
-			Weights: Weights{Anything: 4, Proof: 1, Violation: 3, NoViolation: 2.5, Stable: 2},
-		},
+		{Kind: BreadthFirst, Weights: weights[BreadthFirst], Run: (*Effort).searchBreadthFirst},
+		NewStrategy(Hunting, (*Effort).hunt),
+		NewStrategy(LongWalks, (*Effort).walkLong),
+		NewStrategy(SymbolicSearch, (*Effort).proveSymbolically),
+		{Kind: SymbolicSearch, Weights: secondSymbolic, Run: (*Effort).proveSymbolically, After: late, IsNeeded: (*Effort).hasClocks},
+		{Kind: Skipping, Weights: weights[Skipping], Run: (*Effort).proveBySkipping, After: late, IsNeeded: (*Effort).needsSkips, IsExtra: true},
+		{Kind: InOrder, Weights: weights[InOrder], Run: (*Effort).proveInOrder, After: late, IsNeeded: (*Effort).needsOrder, IsExtra: true},
+		{Kind: Sweep, Weights: weights[Sweep], Run: (*Effort).proveBySweep, After: beforeSweep},
+		NewStrategy(OnSet, (*Effort).proveExplicitly),
+		NewStrategy(SmallerSearch, (*Effort).searchSmaller),
 	}
 }

@@ -44,7 +44,7 @@ func Watch(s *search.Search, o Options, begin func() (*effort.Session, effort.Qu
 
 // endsSearch implements search.Options.EndsEndless. It gives the effort its share of the work.
 func (c *Continuation) endsSearch() bool {
-	if c.effort == nil && c.search.Work() < effort.Unit/15 { // most violations are found earlier
+	if c.effort == nil && c.search.Work() < effort.HeadStart.Of(effort.Unit) { // most violations are found earlier
 		return false
 	}
 	if c.effort == nil {
@@ -60,11 +60,11 @@ func (c *Continuation) endsSearch() bool {
 func (c *Continuation) start() {
 	x, q := c.begin()
 	q.HeadStart = 0
-	isSweep := func(s effort.Strategy) bool { return s.Name == effort.Sweep }
+	isSweep := func(s effort.Strategy) bool { return s.Kind == effort.Sweep }
 	c.sweep = new(q.Strategies[slices.IndexFunc(q.Strategies, isSweep)])
 	// The messages pile up for these strategies as they do for the search, even if they are skipped.
-	inVain := []string{effort.BreadthFirst, effort.InOrder, effort.Skipping}
-	q.Strategies = slices.DeleteFunc(q.Strategies, func(s effort.Strategy) bool { return slices.Contains(inVain, s.Name) || isSweep(s) })
+	inVain := []effort.Kind{effort.BreadthFirst, effort.InOrder, effort.Skipping}
+	q.Strategies = slices.DeleteFunc(q.Strategies, func(s effort.Strategy) bool { return slices.Contains(inVain, s.Kind) || isSweep(s) })
 	c.effort, c.unit = x.Begin(q), x.Unit
 	c.slot = c.effort.Slot()
 }
@@ -92,8 +92,8 @@ func (c *Continuation) spend() {
 	}
 }
 
-// lead returns the work by which the effort is ahead of the search. Most proofs on a set need less.
-func (c *Continuation) lead() search.Work { return c.unit / 3 }
+// lead returns the work by which the effort is ahead of the search.
+func (c *Continuation) lead() search.Work { return effort.EndlessLead.Of(c.unit) }
 
 // spendUntil continues the effort up to a total of work. It reports whether more can decide more.
 func (c *Continuation) spendUntil(total search.Work) (hasMore bool) {

@@ -25,21 +25,21 @@ func (c *check) descend(e *effort.Effort, t *effort.Turn, most search.Work) erro
 	defer func() { c.isLowest = true }()
 	d := &descent{check: c, turn: t, isSafe: map[string]bool{}}
 	d.isWanted = func() bool {
-		c.descent = t.Work()
-		return t.Work() < most && !c.provesWhole(e.Decision()) && !c.provesAny(e, c.failures)
+		t.Unpaid = t.Work()
+		return t.Work() < most && !c.hasBestProof(e)
 	}
-	for d.limit = t.Unit / 64; d.isWanted(); d.limit *= 4 {
+	for d.limit = effort.FirstDescent.Of(t.Unit); d.isWanted(); d.limit *= 4 {
 		d.hasLackedWork = false
 		if err := d.round(); err != nil {
 			return err
 		}
 		// A proof with a new budget of timeouts is only a fallback, but not worth long searches for a better one.
-		hasFallback := d.limit >= t.Unit/16 && c.hasProof(e)
+		hasFallback := d.limit >= effort.LastDescent.Of(t.Unit) && c.hasProof(e)
 		if !d.hasLackedWork || hasFallback {
 			break
 		}
 	}
-	c.descent = t.Work()
+	t.Unpaid = t.Work()
 	return nil
 }
 
@@ -57,10 +57,7 @@ type descent struct {
 // round lowers each value as far as it can.
 func (d *descent) round() error {
 	for _, axis := range d.broken.Space.Axes() {
-		list, from := &d.failures, d.failures[len(d.failures)-1]
-		if d.addsBudget(smaller.Setting{axis.Name: 0}) { // it is the last axis
-			list = &d.budgeted
-		}
+		from := d.lowest()
 		for d.isWanted() {
 			next, isLower, err := d.lower(from, axis)
 			if err != nil {
@@ -70,8 +67,8 @@ func (d *descent) round() error {
 				break
 			}
 			from = next
-			if indexOf(*list, next.lowered) < 0 {
-				*list = append(*list, next)
+			if indexOf(d.failures, next.lowered) < 0 {
+				d.failures = append(d.failures, next)
 			}
 		}
 	}
@@ -112,8 +109,8 @@ func (d *descent) lower(from failure, axis smaller.Axis) (_ failure, isLower boo
 
 // search is try with the work of this round. It searches no setting again that an earlier round has decided.
 func (d *descent) search(setting smaller.Setting, script hunt.Script) (_ failure, fails bool, err error) {
-	if i := indexOf(d.budgeted, setting); i >= 0 {
-		return d.budgeted[i], true, nil
+	if i := indexOf(d.failures, setting); i >= 0 {
+		return d.failures[i], true, nil
 	}
 	if d.isSafe[setting.String()] {
 		return failure{}, false, nil

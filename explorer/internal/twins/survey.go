@@ -76,8 +76,8 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 		}
 		return len(lost.sometimes) == len(s.Checker.Properties)
 	})
-	before.searchBreadthFirst(t.Unit / 30)
-	before.hunt(t.Unit / 30)
+	before.searchBreadthFirst(effort.Survey.Of(t.Unit))
+	before.hunt(effort.Survey.Of(t.Unit))
 	lost.keep(ofProof)
 	lost.isCertain = ofProof != nil && namesSenders(ofProof)
 	if before.err != nil || lost.areNone() {
@@ -92,12 +92,12 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 		})
 		return lost.areNone()
 	})
-	after.searchBreadthFirst(t.Unit / 100)
-	after.hunt(c.fixed.Work / 30)
+	after.searchBreadthFirst(effort.FirstSurvey.Of(t.Unit))
+	after.hunt(effort.Survey.Of(c.fixed.Work))
 	if !lost.isCertain {
-		after.followHints(lost.goals, c.fixed.Work/2)
+		after.followHints(lost.goals, effort.Hints.Of(c.fixed.Work))
 	}
-	after.searchBreadthFirst(c.fixed.Work / 3)
+	after.searchBreadthFirst(effort.LastSurvey.Of(c.fixed.Work))
 	maps.Copy(lost.activities, lost.ofPath)
 	return lost, after.err
 }

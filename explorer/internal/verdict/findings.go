@@ -128,6 +128,11 @@ type Smaller struct {
 	IdleTimers  []string // their names
 	Unreached   []string // sometimes properties
 
+	// The search that has won here, with its cost; zero if it has not ended, or only with violations.
+	Winner string
+	Work   search.Work
+	Memory int64
+
 	ShowsBug bool // the system is a fixed twin, and its broken twin fails here
 }
 

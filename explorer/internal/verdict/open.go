@@ -14,6 +14,7 @@ import (
 type Obstacle struct {
 	Kind ObstacleKind
 	Text string // a clause
+	Size string // a clause about what the search has met, or ""
 
 	// Of its attempt; see Spurious and Proof.
 	Relaxations []string
@@ -31,7 +32,8 @@ const (
 )
 
 // WhyOpen returns a clause that says what has stopped the most promising proof of a property that an effort has not decided.
-func WhyOpen(p model.Property, f *Findings) string {
+// It has an Obstacle.Size only if nothing better explains the size.
+func WhyOpen(p model.Property, f *Findings, needsSize bool) string {
 	needsAll := func(what string) string {
 		return fmt.Sprintf("only a search of all states covers %s, and that has ended at a depth of %s", what, printable.Plural(int64(f.Depth), "move"))
 	}
@@ -49,7 +51,7 @@ func WhyOpen(p model.Property, f *Findings) string {
 	case isOfRuns && unrepeated >= 0:
 		return f.Spurious[unrepeated].text()
 	case isOfRuns && p.Stop == nil && !found.ReadsNetwork && len(ofSystem) > 0:
-		return ofRunsText(p.Kind) + " needs all states, and " + mostTelling(ofSystem)
+		return ofRunsText(p.Kind) + " needs all states, and " + mostTelling(ofSystem).text(needsSize)
 	case isOfRuns:
 		return needsAll(ofRunsText(p.Kind))
 	case found.ReadsNetwork:
@@ -68,7 +70,7 @@ func WhyOpen(p model.Property, f *Findings) string {
 	if len(obstacles) == 0 {
 		return failure + needsAll("this setting")
 	}
-	return failure + mostTelling(obstacles)
+	return failure + mostTelling(obstacles).text(needsSize)
 }
 
 // dooms reports whether the attempt of an obstacle has all relaxations of a counterexample.
@@ -76,13 +78,20 @@ func (s Spurious) dooms(o Obstacle) bool {
 	return !slices.ContainsFunc(s.Relaxations, func(clause string) bool { return !slices.Contains(o.Relaxations, clause) })
 }
 
-// mostTelling returns the text of the first obstacle of the highest kind. The first attempt is the
+// mostTelling returns the first obstacle of the highest kind. The first attempt is the
 // most relaxed one, and so the smallest. But a relaxation can make a finite system endless.
-func mostTelling(obstacles []Obstacle) string {
+func mostTelling(obstacles []Obstacle) Obstacle {
 	if slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.Relaxations == nil }) {
 		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.Kind == Unbounded && o.Relaxations != nil })
 	}
-	return slices.MaxFunc(obstacles, func(a, b Obstacle) int { return int(a.Kind - b.Kind) }).Text
+	return slices.MaxFunc(obstacles, func(a, b Obstacle) int { return int(a.Kind - b.Kind) })
+}
+
+func (o Obstacle) text(needsSize bool) string {
+	if needsSize && o.Size != "" {
+		return o.Text + ": " + o.Size
+	}
+	return o.Text
 }
 
 func (s Spurious) text() string {

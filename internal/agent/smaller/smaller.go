@@ -1,5 +1,5 @@
 // Package smaller derives smaller settings from a system that is too large for a complete search: with lower budgets,
-// fewer agents, and lower values of parameters. Climb tries them from the smallest upward.
+// fewer agents, and lower values of parameters. A Ladder tries them from the smallest upward.
 package smaller
 
 import (
@@ -19,11 +19,12 @@ import (
 type Setting map[string]int
 
 const (
-	agents       = "agents"
-	starts       = "starts"
-	budgetPrefix = "max-"
-	timeoutsName = budgetPrefix + "timeouts"
-	upgradesName = budgetPrefix + "upgrades"
+	agents        = "agents"
+	starts        = "starts"
+	budgetPrefix  = "max-"
+	timeoutsName  = budgetPrefix + "timeouts"
+	upgradesName  = budgetPrefix + "upgrades"
+	rollbacksName = budgetPrefix + "rollbacks"
 )
 
 // String returns the values in the order of their names: "agents=3 max-timeouts=1".

@@ -47,6 +47,8 @@ func tested(p explorer.PropertyReport) string {
 	return "tested in " + plural(p.Tested, "state")
 }
 
+func isSometimes(p explorer.PropertyReport) bool { return p.Kind == model.KindSometimes.String() }
+
 func isLiveness(kind string) bool {
 	return slices.ContainsFunc([]model.PropertyKind{model.KindEventually, model.KindLeadsTo, model.KindEventuallyAlways},
 		func(k model.PropertyKind) bool { return k.String() == kind })
@@ -63,7 +65,7 @@ func byEffort(e *explorer.Effort, p explorer.PropertyReport) string {
 		return fmt.Sprintf("reached after %s, and by %s", plural(len(p.Witness), "move"), shareOfWalks(walks, e.SampledWalks))
 	case p.Verdict != explorer.Incomplete:
 		return ""
-	case p.Kind == model.KindSometimes.String():
+	case isSometimes(p):
 		return "not reached so far"
 	}
 	var texts []string
@@ -88,11 +90,10 @@ func shareOfWalks(some, all int64) string {
 	return share + " of " + plural(all, "walk")
 }
 
-// proofs returns at most a number of the largest settings in which a property holds. Those that lack least come first.
+// proofs returns at most a number of the largest settings in which a property holds. The most useful come first.
 func proofs(e *explorer.Effort, property string, most int) []explorer.SmallerSetting {
 	settings := largest(e, func(s explorer.SmallerSetting) bool { return slices.Contains(s.Holds, property) })
-	lacks := func(s explorer.SmallerSetting) int { return len(s.LacksFaults) + len(s.IdleTimers) + len(s.Unreached) }
-	slices.SortStableFunc(settings, func(a, b explorer.SmallerSetting) int { return cmp.Compare(lacks(a), lacks(b)) })
+	slices.SortStableFunc(settings, byUse)
 	return settings[:min(len(settings), most)]
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/show/knob"
 )
 
-// remedy returns the next step after an effort without a proof, or "" if that is only more effort.
+// remedy returns the next step after an effort without a proof, or "" if it has no remedy.
 func remedy(r *explorer.Report, reader Reader) string {
 	if r.Effort == nil || r.Effort.Remedy == nil {
 		return ""
@@ -30,26 +30,60 @@ func remedy(r *explorer.Report, reader Reader) string {
 		return growth + "; for a proof, limit how often they are sent"
 	case isEndless:
 		return growth + "; for a proof, stop it at a limit or, if it makes new names, reuse the names that are free"
-	case found.Lowered != nil:
+	case found.Forecast != nil:
+		return forecast(found) + ": " + proveLowered(r, reader)
+	case found.Lowered != nil: // an earlier release has stored the report
 		return "to extend the proof to a larger setting, " + proveLowered(r, reader)
+	case r.Effort.Factors != nil:
+		return "more effort will probably not help: lower " + printable.Line(r.Effort.Factors[0].Name)
 	}
-	return ""
+	return "more effort will probably not help: lower the number of agents, requests or faults; " +
+		"caulk has measured none of them, and can lower a parameter only if it has IsSize in a model.Algorithm"
+}
+
+// forecast says what the step of a remedy costs.
+func forecast(found *explorer.Remedy) string {
+	proof := "the whole proof"
+	if found.Lowered != nil {
+		proof = "a proof with " + printable.Line(smaller.Setting(found.Lowered).String())
+	}
+	return fmt.Sprintf("%s needs at least %s and %s", proof, plural(found.Forecast.Effort, "effort"), Bytes(found.Forecast.MemoryBytes))
 }
 
 // proveLowered says how to give a whole effort to the setting of a remedy.
 func proveLowered(r *explorer.Report, reader Reader) string {
 	found := r.Effort.Remedy
-	flags := slices.Clone(found.Flags)
-	open := slices.DeleteFunc(slices.Clone(r.Properties), func(p explorer.PropertyReport) bool { return p.Verdict != explorer.Incomplete })
-	if len(open) == 1 { // the flag takes only one
-		flags = append(flags, "--property", open[0].Name)
+	amount := r.Effort.Amount
+	var open []string
+	for _, p := range r.Properties {
+		if p.Verdict == explorer.Incomplete {
+			open = append(open, p.Name)
+		}
 	}
-	command := reader.explore(append(flags, "--effort", strconv.Itoa(r.Effort.Amount), "--aim", "holds")...)
+	var fields []string
+	if found.Lowered != nil {
+		fields = append(fields, smaller.Setting(found.Lowered).String())
+	}
+	if f := found.Forecast; f != nil {
+		amount = f.Effort
+		fields = append(fields, fmt.Sprintf("Options.Effort: %d", amount))
+		if f.Properties != nil {
+			open = f.Properties
+			fields = append(fields, "only "+quoted(open, "and")+" in Options.Properties")
+		}
+	}
+	flags := slices.Clone(found.Flags)
+	if len(open) == 1 { // the flag takes only one
+		flags = append(flags, "--property", open[0])
+	}
+	command := reader.explore(append(flags, "--effort", strconv.Itoa(amount), "--aim", "holds")...)
 	switch {
 	case command != "":
 		return "run " + command
 	case reader.Reader == knob.Test:
-		return fmt.Sprintf("add a case with %s that wants the verdict holds", smaller.Setting(found.Lowered))
+		return printable.Line(fmt.Sprintf("add a case with %s that wants the verdict holds", printable.Enumerate(fields, "and")))
+	case found.Lowered != nil:
+		return printable.Line(fmt.Sprintf("search with %s, and with --effort %d --aim holds", smaller.Setting(found.Lowered), amount))
 	}
-	return fmt.Sprintf("search with %s, and aim at the verdict holds", smaller.Setting(found.Lowered))
+	return fmt.Sprintf("search with --effort %d --aim holds", amount)
 }

@@ -41,7 +41,7 @@ type Result struct {
 
 	Limits   []string // what has ended the search, and how far it got
 	Premises []string // what was proved, and what that rests on
-	Open     []string // why a property has no proof
+	Open     []string // why a property has no proof, and where it has one
 	Caveats  []string
 	Next     []string // at most one step
 }
@@ -103,7 +103,7 @@ func open(r *explorer.Report, reader Reader) (lines []string) {
 		}
 		lines = append(lines, printable.Line(text))
 	}
-	return lines
+	return append(lines, size(r)...)
 }
 
 // FurtherEffort returns the effort to try after one that has not decided.

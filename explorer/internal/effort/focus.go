@@ -1,0 +1,77 @@
+package effort
+
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/search"
+)
+
+// Fixed weights dilute the one search that can finish. So once a search has won in a smaller setting,
+// the other provers give most of their slices away: to that search, or to the ladder while a smaller
+// setting is cheaper. Hunts give nothing, and so keep their share.
+
+// method is a search that can prove a system.
+type method struct {
+	kind Kind
+	with relaxations // of its attempt
+}
+
+// win describes the search that has proved a system.
+type win struct {
+	method
+	work   search.Work
+	memory int64
+}
+
+func (t *Turn) win() win { return win{t.method, t.work, t.memory} }
+
+// favourite returns the strategy of a method, or nil if that is over. The method can be nil.
+func (e *Effort) favourite(m *method) (found *Turn) {
+	for _, t := range e.loop.turns {
+		if m == nil || t.isOver || t.kind != m.kind {
+			continue
+		}
+		if found == nil || t.method == *m {
+			found = t
+		}
+	}
+	return found
+}
+
+// lead returns the ladder that decides where the work goes, or nil.
+func (e *Effort) lead() *climber {
+	for _, c := range slices.Backward(e.climbers) {
+		if !c.IsDone() {
+			return c
+		}
+	}
+	return nil
+}
+
+// receiver returns the strategy that gets the next slice of another, which can be the same.
+func (e *Effort) receiver(t *Turn) *Turn {
+	expected, lead := e.expected, e.lead()
+	if lead != nil {
+		expected = lead.winner
+	}
+	to := e.favourite(expected)
+	if lead != nil && lead.precedes() {
+		to = lead.turn
+	}
+	own := t.work - t.received - ownWork.Of(t.Unit)
+	hasGivenEnough := t.given+own >= own*search.Work(kept)
+	if to == nil || hasGivenEnough || !e.canGive(t) || t.StableCounts {
+		return t
+	}
+	return to
+}
+
+// canGive reports whether a strategy has no other job than a proof that another can make.
+func (e *Effort) canGive(t *Turn) bool {
+	for _, c := range e.climbers {
+		if c.turn == t {
+			return c.winner != nil
+		}
+	}
+	return t.kind.proves() && !(t.kind == BreadthFirst && e.seeksBugs)
+}

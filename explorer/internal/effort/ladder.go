@@ -1,0 +1,115 @@
+package effort
+
+import (
+	"math"
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Goal says what a ladder of smaller settings is for.
+type Goal struct {
+	Properties []model.Property
+
+	// Starts returns the lowest settings that are of use, the best first, and whether others can follow.
+	Starts func() (starts []smaller.Start, canChange bool)
+
+	IsDone func() bool // no smaller setting can add anything
+}
+
+// climber searches the settings that a ladder chooses. A search that takes longer than forecast
+// pauses, and goes on when its setting is the cheapest again.
+type climber struct {
+	Goal
+	policy
+	effort *Effort
+	turn   *Turn
+	ladder *smaller.Ladder
+	isFix  bool // it is that of ProveFix
+
+	open   []*rung     // that have begun, and not ended
+	last   *method     // that has won on the last rung, however small; or nil
+	winner *method     // of the costliest rung, or nil
+	most   search.Work // its work there
+
+	hasFailedWhole bool // it has given up in the system itself
+
+	ofNext, ofWhole float64 // the forecasts for the current rung, and for the system itself
+}
+
+// searchSmaller is the strategy that searches smaller settings, from the smallest upward.
+func (e *Effort) searchSmaller(t *Turn) error {
+	if e.Space == nil {
+		return nil
+	}
+	// A new budget of timeouts can add states, because each state must remember what is left. So it is the fallback. A lower budget removes
+	// states. But when the timeouts are used up, most systems stop, so a property of infinite runs then often holds only without faults.
+	first, fallback := e.Space.WithAllTimeouts().Lowest(), e.Space.Lowest()
+	if _, isLimited := e.System.Budgets[model.Timeouts]; isLimited {
+		first, fallback = fallback, first
+	}
+	lacksProof := func(p model.Property) bool { return isProvable(p) && !e.holdsWithAllFaults(p) }
+	starts := func() ([]smaller.Start, bool) {
+		starts := []smaller.Start{{Setting: first, Rank: 1}}
+		if len(first) != len(fallback) && slices.ContainsFunc(e.Properties, lacksProof) {
+			starts = append(starts, smaller.Start{Setting: fallback, Rank: FallbackRank})
+		}
+		return starts, false
+	}
+	goal := Goal{Properties: e.Properties, Starts: starts, IsDone: func() bool { return false }}
+	return e.climb(&climber{Goal: goal, policy: policyOf(e.Aim), turn: t})
+}
+
+// ProveFix is the strategy that proves a fixed twin in ever larger settings, until its goal is done.
+func (e *Effort) ProveFix(t *Turn, goal Goal) error {
+	return e.climb(&climber{Goal: goal, policy: fixPolicy, turn: t, isFix: true})
+}
+
+func isProvable(p model.Property) bool { return p.Kind != model.KindSometimes }
+
+// holdsWithAllFaults reports whether a property is proved in a setting that lacks no kind of fault.
+func (e *Effort) holdsWithAllFaults(p model.Property) bool {
+	isProof := func(s verdict.Smaller) bool { return slices.Contains(s.Holds, p.Name) && s.LacksFaults == nil }
+	return e.decision.Of(p.Name) == verdict.Holds || slices.ContainsFunc(e.found.Smaller, isProof)
+}
+
+func (e *Effort) climb(c *climber) (err error) {
+	c.effort, c.ladder = e, e.Space.Ladder(c.rank)
+	e.climbers = append(e.climbers, c)
+	for hasMore := true; hasMore && err == nil && !c.IsDone(); {
+		starts, canChange := c.Starts()
+		c.addWhole()
+		next, forecaster := c.ladder.Next(starts...), c.ladder.Forecaster()
+		c.ofNext, c.ofWhole = math.Inf(1), forecaster.Of(nil).Work
+		switch {
+		case next != nil:
+			c.ofNext = forecaster.Of(next.Setting).Work
+			err = c.search(next, search.Work(min(c.ofNext, float64(search.Unlimited))))
+		case canChange:
+			err = c.turn.Wait()
+		default:
+			hasMore = false
+		}
+	}
+	for _, r := range c.open {
+		c.close(r)
+	}
+	return err
+}
+
+// precedes reports whether the ladder should get more work than the system itself.
+func (c *climber) precedes() bool {
+	ofWhole := max(c.ofWhole, float64(c.effort.furthest(c.winner).work))
+	isCheaper := c.ofNext < min(1, c.ofAll)*ofWhole
+	return isCheaper && !c.turn.isOver && float64(c.turn.work) < c.ofAll*ofWhole
+}
+
+// addWhole tells the ladder how far the system itself was searched.
+func (c *climber) addWhole() {
+	e := c.effort
+	c.setCost(c.ladder.Rung(nil), e.furthest(c.winner, c.last))
+	c.hasFailedWhole = c.winner != nil && e.favourite(c.winner) == nil
+}

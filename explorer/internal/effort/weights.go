@@ -1,0 +1,129 @@
+package effort
+
+import "github.com/caulk-go/caulk/explorer/internal/search"
+
+// This file has all numbers that divide the work of an effort. Judge a change by bench/effort/corpus.
+
+// Aim is the verdict that an effort is expected to reach. It chooses the weights of the strategies.
+type Aim int
+
+// The aims. The first four are those of explorer.Aim.
+const (
+	AtAnything Aim = iota
+	AtProof
+	AtViolation
+	AtNoViolation
+
+	atSmaller // for a smaller setting, in which the provers have a fair race
+)
+
+// Weights contains the share of the work that a strategy gets, relative to the others: for each Aim,
+// and then with Session.StableCounts. With 0, it does not run.
+type Weights [6]float64
+
+const withStableCounts = 5
+
+// weights are the shares before any is given away; see focus.go. The columns are anything, proof,
+// violation, no violation, a smaller setting, and stable counts.
+var weights = map[Kind]Weights{
+	BreadthFirst:    {4, 4, 1, 2, 1, 8},
+	Hunting:         {6, 1, 12, 8, 0.1, 6},
+	LongWalks:       {0.25, 0.1, 0.5, 0.25, 0.01, 0.25},
+	SymbolicSearch:  {3, 4, 1, 4, 1, 0},
+	Skipping:        {3, 8, 0.5, 3, 1, 0},
+	InOrder:         {3, 8, 0.5, 3, 1, 0},
+	Sweep:           {4, 3, 0.5, 2, 1, 0},
+	OnSet:           {4, 4, 1, 2, 1, 0},
+	SmallerSearch:   {4, 6, 3, 2.5, 0, 2},
+	OtherTwin:       always(1),
+	SmallerFailures: always(8),
+	SmallerFixes:    always(12),
+}
+
+// secondSymbolic contains the weights of the second symbolic search.
+var secondSymbolic = Weights{2, 2, 1, 2, 1, 0}
+
+func always(weight float64) Weights { return Weights{weight, weight, weight, weight, weight, weight} }
+
+// Part is the denominator of a fraction of some work.
+type Part search.Work
+
+// Of returns that part of some work.
+func (p Part) Of(work search.Work) search.Work { return max(1, work/search.Work(p)) }
+
+// The parts of an effort of 1.
+const (
+	HeadStart        Part = 15   // of the search breadth first; with StableCounts, a part of the whole effort
+	smallerHeadStart Part = 400  // the same in another system
+	slice            Part = 1000 // it is small, so that the strategies also share the little work of a smaller setting
+	firstHunt        Part = 7    // a second seed finds more than the same work in the first
+	bonusProof       Part = 25   // for a list of states with more faults, which must not cost the proof
+	sizeWalks        Part = 50   // the handlers of libraries can be slow
+	following        Part = 100  // of a path, besides its moves
+	pumping          Part = 64   // for a value that grows without end
+	firstTry         Part = 100  // of a smaller setting, in which each search can begin
+	leastListed      Part = 25   // for a win of the search breadth first, which begins fastest, and scales worst
+	ownWork          Part = 200  // of each search before it gives any away, so that it can win a small setting
+
+	EndlessLead  Part = 3   // over an endless search; most proofs on a set need less
+	FirstDescent Part = 64  // for a search of the broken twin in a smaller setting, in the first round
+	LastDescent  Part = 16  // the same in the last round, if the fix has a proof with a budget of timeouts
+	FirstSurvey  Part = 100 // for the first search of what the fixed twin does
+	Survey       Part = 30  // for each search of what the broken twin does; for the fixed twin, a part of its effort
+)
+
+// The parts of other work.
+const (
+	kept         Part = 8 // of its share, by a search that has not won
+	overrun      Part = 4 // of the work on a setting, after which the ladder chooses again
+	withoutHunts Part = 3 // of an effort that aims at no violation, at most
+	stableProof  Part = 2 // of the effort, for the proof on a set, which the search of the system waits for
+	huntsAhead   Part = 2 // of the effort, up to which hunts begin in the background
+
+	LeastDescent Part = 4 // of the limit of the broken twin, for smaller failures
+	LeastHunts   Part = 3 // of the effort of a fixed twin, as the work for HuntEnough
+	BugChecks    Part = 3 // of the effort of the broken twin, to try it in the settings with a proof
+	Hints        Part = 2 // of the effort of a fixed twin, for paths to what it seems not to do
+	LastSurvey   Part = 3 // likewise, for its last search breadth first
+)
+
+// AimedLimit is the multiple of an effort that it can spend if it aims at a proof or at a violation.
+const AimedLimit = 3
+
+// policy says how a ladder divides its work.
+type policy struct {
+	rank  float64 // see smaller.Space.Ladder
+	ofAll float64 // it goes first until it has had this multiple of the forecast for the system itself
+}
+
+// policyOf returns the policy for an aim. Only the system itself can pass a test that wants a proof. A
+// bug can need any one value to be high.
+func policyOf(aim Aim) policy {
+	if aim == AtProof {
+		return policy{rank: 8, ofAll: 0.2}
+	}
+	return policy{rank: 3, ofAll: 2}
+}
+
+// The ranks of the chains that do not begin at the best start; see smaller.Start.
+const (
+	FallbackRank = 2  // with another budget of timeouts
+	PilotRank    = 16 // below the bug of a twin, where a winner and the factors cost little
+)
+
+// fixPolicy is that of a fixed twin, for which a proof in a smaller setting counts.
+var fixPolicy = policy{rank: 8, ofAll: 2}
+
+// The values of Strategy.After for those that do not begin right after the head start.
+const (
+	beforeSweep = 3
+	late        = 15
+)
+
+// The numbers of a forecast.
+const (
+	leastFactor   = 1.5  // that a report names
+	withOthers    = 1.25 // the work of a proof, as a multiple of that of its winning search
+	reachOfWork   = 10   // of a next step, as a multiple of the effort
+	reachOfMemory = 16 << 30
+)

@@ -1,0 +1,315 @@
+package smaller
+
+import (
+	"maps"
+	"math"
+	"slices"
+)
+
+// Ladder chooses the next setting to search, from the results of earlier ones. It searches nothing
+// itself, and its costs can have any unit.
+//
+// It follows chains of ever larger settings, in which each step raises one value. A chain takes the
+// step with the lowest forecast, because one expensive step, such as one more agent, would use up
+// what several others need together. So it can end with one value still low. Each later chain begins
+// at a smallest setting that no result includes, and gets less.
+type Ladder struct {
+	space *Space
+	rank  float64 // the factor by which each later chain gets less than the one before it
+
+	rungs   []*Rung
+	ofLater []*Rung // those that a later chain has chosen
+	chains  []*chain
+	isValid map[string]bool // by setting
+}
+
+// Rung is a setting with the result of its searches so far.
+type Rung struct {
+	Setting  Setting
+	Spent    int64 // by all searches
+	HasEnded bool  // more searching would add nothing
+	IsLost   bool  // it cannot end, so no larger setting is tried
+	Lacks    int   // the number of things that happen in the system, but not here
+
+	// The cost of the search that has won or, until then, of the one that has got furthest. They are 0
+	// if the result says nothing about the size of the setting, as after a violation.
+	Work, Memory int64
+}
+
+// Start is the lowest setting of a chain.
+type Start struct {
+	Setting Setting
+	Rank    float64 // the factor by which it gets less than a chain with the rank 1
+}
+
+// chain is a sequence of ever larger settings.
+type chain struct {
+	root, start Setting // root is the start that Next was given, on which this one builds
+	tip         Setting
+	rank        float64
+	rungs       []*Rung // that it has chosen
+}
+
+// Ladder returns one that knows no result. rank must be more than 1.
+func (s *Space) Ladder(rank float64) *Ladder {
+	return &Ladder{space: s, rank: rank, isValid: map[string]bool{}}
+}
+
+// Lowest returns the smallest setting.
+func (s *Space) Lowest() Setting {
+	lowest := Setting{}
+	for _, a := range s.Axes() {
+		lowest[a.Name] = a.Least
+	}
+	return lowest
+}
+
+// Rung returns the one of a setting, which it adds if necessary. The caller fills in its results.
+func (l *Ladder) Rung(setting Setting) *Rung {
+	r := l.find(setting)
+	if r == nil {
+		r = &Rung{Setting: setting}
+		l.rungs = append(l.rungs, r)
+	}
+	return r
+}
+
+func (l *Ladder) find(setting Setting) *Rung {
+	i := slices.IndexFunc(l.rungs, func(r *Rung) bool { return maps.Equal(r.Setting, setting) })
+	if i < 0 {
+		return nil
+	}
+	return l.rungs[i]
+}
+
+// Next returns the rung to search, among the settings that include one of some starts, of which the
+// first matters most. It is never the system itself, and nil if no other is left.
+//
+// The cheapest goes first. Its price is its forecast, or what it has had if that is more. A chain
+// other than the first pays for all its rungs, times its rank. The later chains also pay for each
+// other, because there is always another cheap one.
+func (l *Ladder) Next(starts ...Start) *Rung {
+	f := l.Forecaster()
+	l.arrange(starts, f)
+	chosen, price := l.cheapestOf(l.chains[:len(starts)], f)
+	later, ofLater := l.cheapestOf(l.chains[len(starts):], f)
+	if max(ofLater, l.rank*float64(spentOn(l.ofLater))) < price {
+		chosen = later
+	}
+	if chosen == nil {
+		return nil
+	}
+	next := l.Rung(l.advance(chosen, f))
+	if !slices.Contains(chosen.rungs, next) {
+		chosen.rungs = append(chosen.rungs, next)
+	}
+	if chosen == later && !slices.Contains(l.ofLater, next) {
+		l.ofLater = append(l.ofLater, next)
+	}
+	return next
+}
+
+// cheapestOf returns the chain with the lowest price. Without one, the price is infinite.
+func (l *Ladder) cheapestOf(chains []*chain, f *Forecaster) (best *chain, price float64) {
+	price = math.Inf(1)
+	for _, c := range chains {
+		to, paid := l.advance(c, f), c.rungs
+		if c == l.chains[0] {
+			paid = slices.DeleteFunc(slices.Clone(paid), func(r *Rung) bool { return !maps.Equal(r.Setting, to) })
+		}
+		own := c.rank * max(f.Of(to).Work, float64(spentOn(paid)))
+		if len(to) > 0 && own < price {
+			best, price = c, own
+		}
+	}
+	return best, price
+}
+
+func spentOn(rungs []*Rung) (spent int64) {
+	for _, r := range rungs {
+		spent += r.Spent
+	}
+	return spent
+}
+
+// arrange keeps a chain for each start, then the others that are still of use, and then a new one.
+func (l *Ladder) arrange(starts []Start, f *Forecaster) {
+	var kept []*chain
+	for _, s := range starts {
+		c := &chain{root: s.Setting, start: s.Setting, tip: s.Setting}
+		i := slices.IndexFunc(l.chains, func(old *chain) bool { return maps.Equal(old.root, c.root) && maps.Equal(old.start, c.start) })
+		if i >= 0 {
+			c = l.chains[i]
+		}
+		c.rank = s.Rank
+		kept = append(kept, c)
+	}
+	root := starts[0].Setting
+	for _, c := range l.chains {
+		isOvertaken := slices.ContainsFunc(kept, func(earlier *chain) bool { return earlier.tip.Includes(c.tip) })
+		if maps.Equal(c.root, root) && len(c.rungs) > 0 && !isOvertaken {
+			kept = append(kept, c)
+		}
+	}
+	var targets []Setting
+	for _, c := range kept {
+		targets = append(targets, l.advance(c, f))
+	}
+	var best Setting
+	for _, low := range l.lowestOpen(root, f) {
+		isBegun := slices.ContainsFunc(targets, low.Includes)
+		if len(low) > 0 && !isBegun && (best == nil || f.Of(low).Work < f.Of(best).Work) {
+			best = low
+		}
+	}
+	if best != nil {
+		kept = append(kept, &chain{root: root, start: best, tip: best})
+	}
+	for i, c := range kept[len(starts):] {
+		c.rank = math.Pow(l.rank, float64(i+1))
+	}
+	l.chains = kept
+}
+
+// lowestOpen returns the smallest settings from a root upward that no ended search includes.
+func (l *Ladder) lowestOpen(root Setting, f *Forecaster) []Setting {
+	for len(root) > 0 && !l.canMake(root) {
+		root = l.step(root, f)
+	}
+	lowest := []Setting{root}
+	for _, r := range l.largestEnded() {
+		var raised []Setting
+		for _, low := range lowest {
+			for _, a := range l.space.axes {
+				if r.Setting.Includes(low) {
+					raised = append(raised, l.above(a.with(low, a.in(r.Setting)), a))
+				}
+			}
+		}
+		lowest = slices.DeleteFunc(lowest, r.Setting.Includes)
+		for _, next := range raised {
+			if len(next) > 0 && !slices.ContainsFunc(lowest, next.Includes) {
+				lowest = slices.DeleteFunc(lowest, func(other Setting) bool { return other.Includes(next) })
+				lowest = append(lowest, next)
+			}
+		}
+	}
+	return lowest
+}
+
+func (l *Ladder) largestEnded() []*Rung {
+	ended := slices.DeleteFunc(slices.Clone(l.rungs), func(r *Rung) bool { return !r.HasEnded })
+	return Largest(ended, func(r *Rung) Setting { return r.Setting })
+}
+
+// advance moves the tip of a chain through the settings that need no search, and returns the next that
+// does. That can be the system itself.
+func (l *Ladder) advance(c *chain, f *Forecaster) Setting {
+	if !l.isPassed(c.tip) {
+		return c.tip
+	}
+	for len(c.tip) > 0 {
+		to := l.step(c.tip, f)
+		if !l.isPassed(to) {
+			return to
+		}
+		c.tip = to
+	}
+	return c.tip
+}
+
+// isPassed reports whether a setting is invalid, or included in one whose search has ended.
+func (l *Ladder) isPassed(setting Setting) bool {
+	covers := func(r *Rung) bool { return r.HasEnded && r.Setting.Includes(setting) }
+	return !l.canMake(setting) || slices.ContainsFunc(l.rungs, covers)
+}
+
+// step returns the setting that follows another in a chain. It takes cheap steps together, because a
+// search for each would add up. If only the first is cheap, a value whose cost is unknown seems free,
+// and so is tried next.
+func (l *Ladder) step(from Setting, f *Forecaster) Setting {
+	to := l.cheapest(from, f, func(Forecast) bool { return true })
+	if to == nil { // several values must rise together
+		i := slices.IndexFunc(l.space.axes, func(a axis) bool { return a.in(from) < a.top })
+		if i < 0 { // it lowers a value that only another twin can lower
+			return nil
+		}
+		return l.space.axes[i].with(from, l.space.axes[i].top)
+	}
+	most := cheapSteps * f.Of(from).Work
+	isCheap := func(cost Forecast) bool { return cost.IsMeasured && cost.Work <= most }
+	for isCheap(f.Of(to)) && !l.isPassed(to) {
+		further := l.cheapest(to, f, isCheap)
+		if len(further) == 0 { // the system itself is known to be large
+			break
+		}
+		to = further
+	}
+	return to
+}
+
+// cheapSteps is the factor up to which a chain takes several steps at once.
+const cheapSteps = 3
+
+// cheapest returns the best setting that is one step above another, and has an acceptable forecast,
+// or nil. One that is known to lack less comes first, because a proof without crashes says little
+// about a system with them.
+func (l *Ladder) cheapest(from Setting, f *Forecaster, accepts func(Forecast) bool) (best Setting) {
+	for _, a := range l.space.axes {
+		to := l.above(from, a)
+		if to == nil || !accepts(f.Of(to)) {
+			continue
+		}
+		was, is := l.find(from), l.find(to)
+		if was != nil && is != nil && is.HasEnded && is.Lacks < was.Lacks {
+			return to
+		}
+		if best == nil || f.Of(to).Work < f.Of(best).Work {
+			best = to
+		}
+	}
+	return best
+}
+
+// above returns the next valid setting on an axis, or nil. Rollbacks wait for all upgrades: with fewer,
+// they seem to cost almost nothing.
+func (l *Ladder) above(from Setting, a axis) Setting {
+	if _, lacksUpgrades := from[upgradesName]; lacksUpgrades && a.name == rollbacksName {
+		return nil
+	}
+	for _, value := range append(slices.Clone(a.values), a.top) {
+		to := a.with(from, value)
+		if value > a.in(from) && l.canMake(to) {
+			return to
+		}
+	}
+	return nil
+}
+
+func (l *Ladder) canMake(setting Setting) bool {
+	name := setting.String()
+	if _, isKnown := l.isValid[name]; !isKnown {
+		_, err := l.space.System(setting)
+		l.isValid[name] = err == nil
+	}
+	return l.isValid[name]
+}
+
+// in returns the value of the axis in a setting.
+func (a axis) in(s Setting) int {
+	if value, isLowered := s[a.name]; isLowered {
+		return value
+	}
+	return a.top
+}
+
+// with returns a setting with another value on the axis.
+func (a axis) with(s Setting, value int) Setting {
+	other := Setting{}
+	maps.Copy(other, s)
+	other[a.name] = value
+	if value >= a.top {
+		delete(other, a.name)
+	}
+	return other
+}
