@@ -62,3 +62,33 @@ func TestAnExpiryWithoutClocksRemovesNoCaveat(t *testing.T) {
 		t.Errorf("%s, with the caveats %v", r.Verdict, r.Caveats)
 	}
 }
+
+type twoCountdowns struct {
+	Short, Long model.Countdown
+	IsLate      bool
+}
+
+// Both countdowns expire, but only without clocks does the long one come first.
+func TestAnOrderWithoutClocksRemovesNoCaveat(t *testing.T) {
+	racing := model.Of(scripted[twoCountdowns, int]{
+		fresh: func(model.ID, int) (s twoCountdowns, _ []model.Message[int]) {
+			s.Short.Start()
+			s.Long.Start()
+			return s, nil
+		},
+		actions: []model.Action[twoCountdowns, int]{
+			model.Expiry[twoCountdowns, int]("short", 1, func(s *twoCountdowns) *model.Countdown { return &s.Short }, nil),
+			model.Expiry("long", 3, func(s *twoCountdowns) *model.Countdown { return &s.Long }, func(s twoCountdowns) (twoCountdowns, []model.Message[int]) {
+				s.IsLate = s.Short.Running()
+				return s, nil
+			}),
+		},
+	})
+	sys := model.System{Agents: []model.Node{producer(4), remembering(), racing}, Properties: []model.Property{fine}}
+	sys.Observer = model.Observe(false, func(_ bool, e model.Event) bool { return e.After.(twoCountdowns).IsLate }, 3)
+	complete := explore(t, sys, explorer.Options{})
+	r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch, effort.Hunting))
+	if len(r.Caveats) != 1 || !slices.Equal(r.Caveats, complete.Caveats) {
+		t.Errorf("the caveats are %v, want %v", r.Caveats, complete.Caveats)
+	}
+}

@@ -11,13 +11,14 @@ import (
 )
 
 // wheelwork has four states for each of its wheels. Its property reads the network, so only a search
-// breadth first can prove it.
+// breadth first can prove it. Only the largest size reaches its sometimes property.
 var wheelwork = &model.Algorithm{
 	Name:   "wheelwork",
 	Params: []model.Param{{Name: "wheels", Default: 8, Min: 4, Max: 20, IsSize: true}},
 	Make: func(c model.Config) model.System {
 		sys := withWheels(systemOf(producer(1), remembering()), c.Params["wheels"])
 		sys.Properties = []model.Property{model.Always("few", func(v model.View) error { return errorIf(len(v.InFlight()) > 1) })}
+		sys.Properties = append(sys.Properties, model.Sometimes("all wheels", func(v model.View) bool { return len(v.Population()) == 22 }))
 		return sys
 	},
 }
@@ -45,7 +46,7 @@ func TestTheNextStepEndsWithinItsForecast(t *testing.T) {
 	if slices.ContainsFunc(e.Smaller, isProved) || e.Smaller[0].ProvedBy != "breadth first" {
 		t.Errorf("the step is %v, after %+v", step.Lowered, e.Smaller)
 	}
-	next := search(step.Lowered["wheels"], explorer.Options{Effort: step.Forecast.Effort, Aim: explorer.AimAtHolds})
+	next := search(step.Lowered["wheels"], explorer.Options{Effort: step.Forecast.Effort, Aim: explorer.AimAtHolds, Properties: step.Forecast.Properties})
 	if next.Verdict != explorer.Holds {
 		t.Errorf("with %v and an effort of %d, the verdict is %s", step.Lowered, step.Forecast.Effort, next.Verdict)
 	}

@@ -118,7 +118,8 @@ type Forecast struct {
 	Effort      int   `json:"effort"`
 	MemoryBytes int64 `json:"memory_bytes"`
 
-	// Properties is as in Options. It is nil unless the forecast is only for the property of a fix.
+	// Properties is as in Options. It is nil unless the forecast is only for the property of a fix, or
+	// leaves out a sometimes property that its setting may not reach.
 	Properties []string `json:"properties,omitempty"`
 }
 

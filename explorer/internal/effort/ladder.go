@@ -35,7 +35,7 @@ type climber struct {
 	winner *method     // of the costliest rung, or nil
 	most   search.Work // its work there
 
-	hasFailedWhole bool // it has given up in the system itself
+	hasFailedWhole bool // it has given up in the system itself, or memory has run out
 
 	ofNext, ofWhole float64 // the forecasts for the current rung, and for the system itself
 }
@@ -111,5 +111,6 @@ func (c *climber) precedes() bool {
 func (c *climber) addWhole() {
 	e := c.effort
 	c.setCost(c.ladder.Rung(nil), e.furthest(c.winner, c.last))
-	c.hasFailedWhole = c.winner != nil && e.favourite(c.winner) == nil
+	hasGivenUp := c.winner != nil && e.favourite(c.winner) == nil
+	c.hasFailedWhole = hasGivenUp || e.session.hasDropped
 }

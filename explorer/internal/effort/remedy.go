@@ -92,11 +92,25 @@ func (c *climber) addStep(r *Remedy, space *smaller.Space) {
 		} else if e.Limit > e.Work { // this amount has just failed
 			r.Forecast.Effort = max(r.Forecast.Effort, int(e.Work/e.session.Unit)+1)
 		}
-		if c.isFix && len(c.Properties) == 1 && len(e.Properties) > 1 {
-			r.Forecast.Properties = []string{c.Properties[0].Name}
-		}
+		r.Forecast.Properties = c.propertiesOf(step)
 		return
 	}
+}
+
+// propertiesOf returns Forecast.Properties. A sometimes property is left out if the setting may not
+// reach it, because that would be a violation.
+func (c *climber) propertiesOf(step smaller.Rung) (names []string) {
+	e := c.effort
+	for _, p := range c.Properties {
+		isReached := step.Lacks == 0 && e.found.Properties[p.Name].IsReached
+		if isProvable(p) || isReached || len(step.Setting) == 0 {
+			names = append(names, p.Name)
+		}
+	}
+	if len(names) == len(e.Properties) {
+		return nil
+	}
+	return names
 }
 
 // pump looks for what grows in a setting. Its work is not part of the effort.

@@ -59,14 +59,16 @@ func NewStrategy(kind Kind, run func(*Effort, *Turn) error) Strategy {
 
 // Strategies returns those of an effort.
 //
-// The symbolic search has a second row, because the most relaxed system can be too large where a less relaxed one is not.
+// The symbolic search has further rows, because the most relaxed system can be too large where a less
+// relaxed one is not.
 func Strategies() []Strategy {
 	return []Strategy{
 		{Kind: BreadthFirst, Weights: weights[BreadthFirst], Run: (*Effort).searchBreadthFirst},
 		NewStrategy(Hunting, (*Effort).hunt),
 		NewStrategy(LongWalks, (*Effort).walkLong),
 		NewStrategy(SymbolicSearch, (*Effort).proveSymbolically),
-		{Kind: SymbolicSearch, Weights: secondSymbolic, Run: (*Effort).proveSymbolically, After: late, IsNeeded: (*Effort).hasClocks},
+		{Kind: SymbolicSearch, Weights: secondSymbolic, Run: (*Effort).proveSymbolically, After: late},
+		{Kind: SymbolicSearch, Weights: secondSymbolic, Run: (*Effort).proveWithClocks, After: 1},
 		{Kind: Skipping, Weights: weights[Skipping], Run: (*Effort).proveBySkipping, After: late, IsNeeded: (*Effort).needsSkips, IsExtra: true},
 		{Kind: InOrder, Weights: weights[InOrder], Run: (*Effort).proveInOrder, After: late, IsNeeded: (*Effort).needsOrder, IsExtra: true},
 		{Kind: Sweep, Weights: weights[Sweep], Run: (*Effort).proveBySweep, After: beforeSweep},

@@ -40,7 +40,7 @@ var weights = map[Kind]Weights{
 	SmallerFixes:    always(12),
 }
 
-// secondSymbolic contains the weights of the second symbolic search.
+// secondSymbolic contains the weights of each further symbolic search.
 var secondSymbolic = Weights{2, 2, 1, 2, 1, 0}
 
 func always(weight float64) Weights { return Weights{weight, weight, weight, weight, weight, weight} }

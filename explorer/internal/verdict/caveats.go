@@ -1,7 +1,6 @@
 package verdict
 
 import (
-	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -59,12 +58,36 @@ func (j *judge) addCaveats() {
 		j.checkWitnesses()
 		j.checkSystem()
 		j.checkSample()
+		j.checkClocks()
 	}
 	for _, given := range j.found.Caveats {
 		j.Caveats = slices.DeleteFunc(j.Caveats, func(c Caveat) bool { return c.Kind == given.Kind && c.Property == given.Property })
 	}
 	for _, given := range j.found.Caveats {
 		j.add(given.Kind, given.Property, "%s", given.Text)
+	}
+}
+
+// checkClocks keeps the caveats that only a proof without clocks would remove. What happens there, such
+// as an expiry, may never happen in the system.
+func (j *judge) checkClocks() {
+	if j.proof == nil || !j.proof.IsWithoutClocks {
+		return
+	}
+	sample := &judge{sys: j.sys, checked: j.checked, found: j.found}
+	sample.Properties, sample.Evidence = j.Properties, j.found.Evidence
+	sample.checkProperties()
+	sample.checkSystem()
+	j.NeedsClocks = j.proof.Evidence.HasHalted
+	for _, c := range sample.Caveats {
+		isAlike := func(other Caveat) bool {
+			return other.Kind == c.Kind && other.Property == c.Property && other.Timer == c.Timer
+		}
+		if c.Kind == PreventedFault || slices.ContainsFunc(j.Caveats, isAlike) { // a proof has no fewer faults
+			continue
+		}
+		c.Text += "; that is different if countdowns can expire at any moment"
+		j.Caveats, j.NeedsClocks = append(j.Caveats, c), true
 	}
 }
 
@@ -82,10 +105,8 @@ func (j *judge) extent() string {
 	if j.found.IsComplete || j.IsByProof {
 		return ""
 	}
-	return asFarAsSearched
+	return ", as far as the search went"
 }
-
-const asFarAsSearched = ", as far as the search went"
 
 func (j *judge) checkProperties() {
 	for i, r := range j.Properties {
@@ -235,13 +256,9 @@ func (j *judge) addUnexercised(kind Kind, clause, cure string) {
 func (j *judge) checkTimers() {
 	var names []string
 	owners := map[string][]string{}
-	extents := map[string]string{}
 	for _, timer := range search.Timers(j.sys) {
 		if j.Evidence.Expired[timer] {
 			continue
-		}
-		if j.proof != nil && j.proof.Expired[timer] { // the proof cannot tell
-			extents[timer.Action] = asFarAsSearched
 		}
 		if owners[timer.Action] == nil {
 			names = append(names, timer.Action)
@@ -249,7 +266,7 @@ func (j *judge) checkTimers() {
 		owners[timer.Action] = append(owners[timer.Action], j.sys.NameOf(timer.Agent))
 	}
 	for _, name := range names {
-		text := fmt.Sprintf("no run lets the timer %q of %s expire%s: %s", name, printable.Enumerate(owners[name], "or"), cmp.Or(extents[name], j.extent()), j.timerCure())
+		text := fmt.Sprintf("no run lets the timer %q of %s expire%s: %s", name, printable.Enumerate(owners[name], "or"), j.extent(), j.timerCure())
 		j.Caveats = append(j.Caveats, Caveat{Kind: IdleTimer, Timer: name, Text: text})
 	}
 }

@@ -86,10 +86,7 @@ type Proof struct {
 	// proof covers ends and infinite runs. What it has tested is in the Direct findings.
 	IsOfSystem bool
 
-	// IsWithoutClocks says that a running countdown could expire at any moment. The timers that have
-	// expired there are in Expired, and not in the Evidence, because the clocks may not let them.
-	IsWithoutClocks bool
-	Expired         map[search.Activity]bool
+	IsWithoutClocks bool // a running countdown could expire at any moment
 
 	IsSymbolic, IsBySweep, IsOnSet bool
 	Counts                         Counts

@@ -113,6 +113,7 @@ func (f *Forecaster) Of(setting Setting) (forecast Forecast) {
 			furthest = *r
 		}
 	}
+	forecast.Most = math.Inf(1)
 	if base.HasEnded {
 		forecast = f.above(base, setting)
 	}

@@ -121,3 +121,15 @@ func TestSystemOfAnotherAlgorithm(t *testing.T) {
 		t.Errorf("the error is %v, and the axes are %v", err, s.axes)
 	}
 }
+
+// One twin can have an algorithm, and the other none.
+func TestASizeNeedsTheAlgorithm(t *testing.T) {
+	sys, err := store.System(model.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, _ := New(&sys, nil, Sizes)
+	if _, err := s.System(Setting{"calls": 1}); err == nil {
+		t.Error("a parameter is lowered")
+	}
+}

@@ -67,7 +67,8 @@ var errNoCounterpart = errors.New("the setting lacks an agent to which you have 
 // System returns the system of a setting. It is an error if the algorithm refuses its values or panics, or errNoCounterpart.
 func (s *Space) System(setting Setting) (model.System, error) {
 	sys := *s.sys
-	config := model.Config{Params: maps.Clone(s.sys.Params)}
+	config := model.Config{Params: map[string]int{}}
+	maps.Copy(config.Params, s.sys.Params)
 	budgets := map[model.Budget]int{}
 	isRemade := false
 	for name, n := range setting { //tidy:unordered each value has its own place
@@ -76,6 +77,8 @@ func (s *Space) System(setting Setting) (model.System, error) {
 		case isBudget:
 			b, _ := model.ParseBudget(budget)
 			budgets[b] = n
+		case name != starts && s.algorithm == nil: // the setting is that of another twin
+			return sys, fmt.Errorf("%q cannot be lowered without the algorithm", name)
 		case name == agents:
 			config.Agents, isRemade = n, true
 		case name != starts:

@@ -37,8 +37,8 @@ func remedy(r *explorer.Report, reader Reader) string {
 	case r.Effort.Factors != nil:
 		return "more effort will probably not help: lower " + printable.Line(r.Effort.Factors[0].Name)
 	}
-	return "more effort will probably not help: lower the number of agents, requests or faults; " +
-		"caulk has measured none of them, and can lower a parameter only if it has IsSize in a model.Algorithm"
+	return "caulk has no forecast, so more effort may or may not help: lower the number of agents, requests or faults, " +
+		"or give it a model.Algorithm whose sizes have IsSize"
 }
 
 // forecast says what the step of a remedy costs.
@@ -68,8 +68,9 @@ func proveLowered(r *explorer.Report, reader Reader) string {
 		amount = f.Effort
 		fields = append(fields, fmt.Sprintf("Options.Effort: %d", amount))
 		if f.Properties != nil {
-			open = f.Properties
-			fields = append(fields, "only "+quoted(open, "and")+" in Options.Properties")
+			fields = append(fields, "only "+quoted(f.Properties, "and")+" in Options.Properties")
+			open = slices.DeleteFunc(open, func(name string) bool { return !slices.Contains(f.Properties, name) })
+			open = open[:min(1, len(open))]
 		}
 	}
 	flags := slices.Clone(found.Flags)
