@@ -219,13 +219,8 @@ func (e *Effort) End() (*Answer, error) {
 	if err := e.stop(endedBy); err != nil {
 		return nil, err
 	}
-	if e.answer.Shown == nil { // it was dropped, or has not begun
-		s, err := x.Alone(BreadthFirst.String()).Search(Task{System: e.System, Properties: e.Properties, Symmetry: e.Symmetry, Work: e.HeadStart, isBrief: true})
-		if err != nil {
-			return nil, err
-		}
-		e.Show(s)
-		e.learn(e.Slot(), s, BreadthFirst.String())
+	if err := e.ensureShown(); err != nil {
+		return nil, err
 	}
 	if x.hasDropped {
 		cure := "another machine"
@@ -249,6 +244,21 @@ func (e *Effort) End() (*Answer, error) {
 		a.Findings.EndedBy = endedBy
 	}
 	return a, nil
+}
+
+// ensureShown makes a short search breadth first, if that strategy was dropped, or has not begun.
+func (e *Effort) ensureShown() error {
+	if e.answer.Shown != nil {
+		return nil
+	}
+	task := Task{System: e.System, Properties: e.Properties, Symmetry: e.Symmetry, Work: e.HeadStart, isBrief: true}
+	s, err := e.session.Alone(BreadthFirst.String()).Search(task)
+	if err != nil {
+		return err
+	}
+	e.Show(s)
+	e.learn(e.Slot(), s, BreadthFirst.String())
+	return nil
 }
 
 // stop ends all strategies. It returns the first error, unless a violation has come before it.
@@ -294,6 +304,9 @@ func (t *Turn) begin(sys *model.System, properties []model.Property, aim Aim) *E
 // abandon is End for an effort that no report shows.
 func (e *Effort) abandon() (*Answer, error) {
 	err := e.stop(search.Interrupt)
+	if err == nil && e.found.Proof != nil { // its assumptions are those of that search
+		err = e.ensureShown()
+	}
 	e.answer.Findings, e.answer.Spent = e.found, e.Spent()
 	return &e.answer, err
 }

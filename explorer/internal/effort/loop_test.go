@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -217,5 +218,15 @@ func TestProversGiveToTheWinnerAndHuntsKeepTheirShare(t *testing.T) {
 		if math.Abs(got[kind]-want) > 12 {
 			t.Errorf("%s gets %v of %d slices, want %v", kind, got[kind], total, want)
 		}
+	}
+}
+
+// The winner of a smaller setting can prove the next one before any other search has begun.
+func TestAProofOfAnotherSystemHasASearchForItsAssumptions(t *testing.T) {
+	x := &Session{Ctx: t.Context(), Engine: plainEngine{}, Unit: testUnit}
+	e := x.Alone("").begin(&model.System{Agents: []model.Node{model.Of(ticking{})}}, nil, atSmaller)
+	e.add(verdict.Findings{Proof: &verdict.Proof{IsOfSystem: true}})
+	if a, err := e.abandon(); err != nil || a.Shown == nil {
+		t.Errorf("there is no search; the error is %v", err)
 	}
 }
