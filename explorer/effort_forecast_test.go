@@ -10,8 +10,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// wheelwork has four states for each of its wheels. Its property reads the network, so only a search
-// breadth first can prove it. Only the largest size reaches its sometimes property.
+// wheelwork has four states for each of its wheels. Its property reads the network, so only a
+// search breadth first can prove it. Only the largest size reaches its sometimes property.
 var wheelwork = &model.Algorithm{
 	Name:   "wheelwork",
 	Params: []model.Param{{Name: "wheels", Default: 8, Min: 4, Max: 20, IsSize: true}},

@@ -10,8 +10,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// An invented expiry can excuse a failure of the recorded steps. No rule can tell a lease from other
-// data that an expiry clears, so the report names each expiry that can have done that.
+// An invented expiry can excuse a failure of the recorded steps. No rule can tell a lease from
+// other data that an expiry clears, so the report names each expiry that can have done that.
 
 // excuse describes the steps that decide a property only in the traced world.
 type excuse struct {
@@ -93,7 +93,8 @@ func (x *excuse) clause() string {
 
 // isDecidedWithoutWork reports whether only work of the silent nodes keeps the lapsed world from
 // deciding a property. A new value in memory can also end a lease, as a flag does. So it counts as
-// work only if a restart or wipe of the node, which the model must allow, decides the property, too.
+// work only if a restart or wipe of the node, which the model must allow, decides the property,
+// too.
 func (c *propertyChecker) isDecidedWithoutWork(p model.Property, t transition) bool {
 	bare, reborn := map[model.ID]any{}, map[model.ID]any{}
 	for id, s := range c.silent { //tidy:unordered it fills maps

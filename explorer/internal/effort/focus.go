@@ -6,9 +6,9 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 )
 
-// Fixed weights dilute the one search that can finish. So once a search has won in a smaller setting,
-// the other provers give most of their slices away: to that search, or to the ladder while a smaller
-// setting is cheaper. Hunts give nothing, and so keep their share.
+// Fixed weights dilute the one search that can finish. So once a search has won in a smaller
+// setting, the other provers give most of their slices away: to that search, or to the ladder while
+// a smaller setting is cheaper. Hunts give nothing, and so keep their share.
 
 // method is a search that can prove a system.
 type method struct {

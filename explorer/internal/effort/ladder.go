@@ -14,7 +14,8 @@ import (
 type Goal struct {
 	Properties []model.Property
 
-	// Starts returns the lowest settings that are of use, the best first, and whether others can follow.
+	// Starts returns the lowest settings that are of use, the best first, and whether others can
+	// follow.
 	Starts func() (starts []smaller.Start, canChange bool)
 
 	IsDone func() bool // no smaller setting can add anything
@@ -45,8 +46,9 @@ func (e *Effort) searchSmaller(t *Turn) error {
 	if e.Space == nil {
 		return nil
 	}
-	// A new budget of timeouts can add states, because each state must remember what is left. So it is the fallback. A lower budget removes
-	// states. But when the timeouts are used up, most systems stop, so a property of infinite runs then often holds only without faults.
+	// A new budget of timeouts can add states, because each state must remember what is left. So it
+	// is the fallback. A lower budget removes states. But when the timeouts are used up, most
+	// systems stop, so a property of infinite runs then often holds only without faults.
 	first, fallback := e.Space.WithAllTimeouts().Lowest(), e.Space.Lowest()
 	if _, isLimited := e.System.Budgets[model.Timeouts]; isLimited {
 		first, fallback = fallback, first
@@ -63,7 +65,8 @@ func (e *Effort) searchSmaller(t *Turn) error {
 	return e.climb(&climber{Goal: goal, policy: policyOf(e.Aim), turn: t})
 }
 
-// ProveFix is the strategy that proves a fixed twin in ever larger settings, until its goal is done.
+// ProveFix is the strategy that proves a fixed twin in ever larger settings, until its goal is
+// done.
 func (e *Effort) ProveFix(t *Turn, goal Goal) error {
 	return e.climb(&climber{Goal: goal, policy: fixPolicy, turn: t, isFix: true})
 }

@@ -57,14 +57,14 @@ func (c *climber) rungOf(on *smaller.Rung) *rung {
 	return r
 }
 
-// setCost gives a rung the cost of a search. Less than a head start is mostly that of beginning, and
-// its ratios would be noise.
+// setCost gives a rung the cost of a search. Less than a head start is mostly that of beginning,
+// and its ratios would be noise.
 func (c *climber) setCost(r *smaller.Rung, of win) {
 	r.Work, r.Memory = int64(max(of.work, smallerHeadStart.Of(c.turn.Unit))), of.memory
 }
 
-// furthest returns the cost so far of the first of some methods that still runs, or else of the prover
-// that has had the most work. A method can be nil.
+// furthest returns the cost so far of the first of some methods that still runs, or else of the
+// prover that has had the most work. A method can be nil.
 func (e *Effort) furthest(expected ...*method) (most win) {
 	for _, m := range expected {
 		if t := e.favourite(m); t != nil {
@@ -137,8 +137,8 @@ func (c *climber) measure(r *rung, won win, hasEnded bool) {
 	}
 }
 
-// close adds the result of a rung to the findings. If its effort is unfinished, that can have proved
-// some of the properties.
+// close adds the result of a rung to the findings. If its effort is unfinished, that can have
+// proved some of the properties.
 func (c *climber) close(r *rung) {
 	if r.inner != nil {
 		a, err := r.inner.abandon()
@@ -151,12 +151,14 @@ func (c *climber) close(r *rung) {
 	}
 }
 
-// IsStarved reports whether a search of a setting has violated a property only because a lowered budget of timeouts is used up.
+// IsStarved reports whether a search of a setting has violated a property only because a lowered
+// budget of timeouts is used up.
 func IsStarved(s *search.Search, setting smaller.Setting, name string) bool {
 	return setting.LowersTimeouts() && s.Checker.Any(func(p *property.Property) bool { return p.Name == name && s.RestsOnTimeouts(p) })
 }
 
-// describe adds the last answer about a setting, which has no violation. It reports whether more work would add nothing.
+// describe adds the last answer about a setting, which has no violation. It reports whether more
+// work would add nothing.
 func (e *Effort) describe(result *verdict.Smaller, properties []model.Property, a *Answer) (isFinal bool) {
 	d := verdict.Decide(result.System, properties, a.Findings)
 	provable := slices.DeleteFunc(slices.Clone(properties), func(p model.Property) bool { return !isProvable(p) })
@@ -204,9 +206,10 @@ func timerNames(sys *model.System, e search.Evidence) (names []string) {
 
 // enlarge finds out whether a violation in a smaller setting is one of the system.
 //
-// Lower budgets and fewer agents prove nothing by themselves: a run can end only because it has no timeout left, and two agents
-// have no quorum after a crash. So the path must be possible with these values restored. For an infinite run, it is enough if fair
-// moves lead from the path to another violation.
+// Lower budgets and fewer agents prove nothing by themselves: a run can end only because it has no
+// timeout left, and two agents have no quorum after a crash. So the path must be possible with
+// these values restored. For an infinite run, it is enough if fair moves lead from the path to
+// another violation.
 func (e *Effort) enlarge(t *Turn, found *search.Search, setting smaller.Setting, path hunt.Script) error {
 	if err := e.Confirm(t, path); err != nil || e.found.IsViolated() {
 		return err

@@ -59,8 +59,8 @@ func NewStrategy(kind Kind, run func(*Effort, *Turn) error) Strategy {
 
 // Strategies returns those of an effort.
 //
-// The symbolic search has further rows, because the most relaxed system can be too large where a less
-// relaxed one is not.
+// The symbolic search has further rows, because the most relaxed system can be too large where a
+// less relaxed one is not.
 func Strategies() []Strategy {
 	return []Strategy{
 		{Kind: BreadthFirst, Weights: weights[BreadthFirst], Run: (*Effort).searchBreadthFirst},

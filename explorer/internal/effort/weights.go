@@ -2,7 +2,8 @@ package effort
 
 import "github.com/caulk-go/caulk/explorer/internal/search"
 
-// This file has all numbers that divide the work of an effort. Judge a change by bench/effort/corpus.
+// This file has all numbers that divide the work of an effort. Judge a change by
+// bench/effort/corpus.
 
 // Aim is the verdict that an effort is expected to reach. It chooses the weights of the strategies.
 type Aim int
@@ -17,8 +18,8 @@ const (
 	atSmaller // for a smaller setting, in which the provers have a fair race
 )
 
-// Weights contains the share of the work that a strategy gets, relative to the others: for each Aim,
-// and then with Session.StableCounts. With 0, it does not run.
+// Weights contains the share of the work that a strategy gets, relative to the others: for each
+// Aim, and then with Session.StableCounts. With 0, it does not run.
 type Weights [6]float64
 
 const withStableCounts = 5
@@ -87,7 +88,8 @@ const (
 	LastSurvey   Part = 3 // likewise, for its last search breadth first
 )
 
-// AimedLimit is the multiple of an effort that it can spend if it aims at a proof or at a violation.
+// AimedLimit is the multiple of an effort that it can spend if it aims at a proof or at a
+// violation.
 const AimedLimit = 3
 
 // policy says how a ladder divides its work.
@@ -96,8 +98,8 @@ type policy struct {
 	ofAll float64 // it goes first until it has had this multiple of the forecast for the system itself
 }
 
-// policyOf returns the policy for an aim. Only the system itself can pass a test that wants a proof. A
-// bug can need any one value to be high.
+// policyOf returns the policy for an aim. Only the system itself can pass a test that wants a
+// proof. A bug can need any one value to be high.
 func policyOf(aim Aim) policy {
 	if aim == AtProof {
 		return policy{rank: 8, ofAll: 0.2}

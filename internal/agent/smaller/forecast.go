@@ -15,7 +15,8 @@ type Factor struct {
 	IsAtLeast bool // the search of the larger setting has not ended
 }
 
-// Forecaster predicts the costs of settings from the rungs of a ladder, as they were when it was made.
+// Forecaster predicts the costs of settings from the rungs of a ladder, as they were when it was
+// made.
 //
 // It takes the costliest rung below the setting, and multiplies by a factor for each value that is
 // higher. Most costs grow more slowly from step to step, so it takes them for powers of the values.
@@ -26,7 +27,8 @@ type Forecaster struct {
 	factors map[string]Factor // by axis
 }
 
-// Forecast is a cost of the winning search of a setting. It is never below that of an unfinished one.
+// Forecast is a cost of the winning search of a setting. It is never below that of an unfinished
+// one.
 type Forecast struct {
 	Work, Memory float64
 
@@ -34,7 +36,8 @@ type Forecast struct {
 	// doubles it, because factors can also grow.
 	Most float64
 
-	// IsMeasured says that it rests on finished searches, for each value that is higher than in them.
+	// IsMeasured says that it rests on finished searches, for each value that is higher than in
+	// them.
 	IsMeasured bool
 }
 
@@ -129,7 +132,8 @@ func (f *Forecaster) Of(setting Setting) (forecast Forecast) {
 	return forecast
 }
 
-// isBetterBase reports whether a rung is larger than another or, if neither includes the other, costlier.
+// isBetterBase reports whether a rung is larger than another or, if neither includes the other,
+// costlier.
 func (r *Rung) isBetterBase(other Rung) bool {
 	if !other.HasEnded || r.Setting.Includes(other.Setting) {
 		return true
@@ -157,7 +161,8 @@ func (f *Forecaster) above(base Rung, setting Setting) Forecast {
 	return forecast
 }
 
-// Factors returns one for each value that multiplies the work by at least a ratio, the highest first.
+// Factors returns one for each value that multiplies the work by at least a ratio, the highest
+// first.
 func (f *Forecaster) Factors(least float64) (factors []Factor) {
 	for _, name := range slices.Sorted(maps.Keys(f.factors)) {
 		if f.factors[name].Work >= least {

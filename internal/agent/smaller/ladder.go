@@ -11,8 +11,8 @@ import (
 //
 // It follows chains of ever larger settings, in which each step raises one value. A chain takes the
 // step with the lowest forecast, because one expensive step, such as one more agent, would use up
-// what several others need together. So it can end with one value still low. Each later chain begins
-// at a smallest setting that no result includes, and gets less.
+// what several others need together. So it can end with one value still low. Each later chain
+// begins at a smallest setting that no result includes, and gets less.
 type Ladder struct {
 	space *Space
 	rank  float64 // the factor by which each later chain gets less than the one before it
@@ -31,8 +31,8 @@ type Rung struct {
 	IsLost   bool  // it cannot end, so no larger setting is tried
 	Lacks    int   // the number of things that happen in the system, but not here
 
-	// The cost of the search that has won or, until then, of the one that has got furthest. They are 0
-	// if the result says nothing about the size of the setting, as after a violation.
+	// The cost of the search that has won or, until then, of the one that has got furthest. They
+	// are 0 if the result says nothing about the size of the setting, as after a violation.
 	Work, Memory int64
 }
 
@@ -202,8 +202,8 @@ func (l *Ladder) largestEnded() []*Rung {
 	return Largest(ended, func(r *Rung) Setting { return r.Setting })
 }
 
-// advance moves the tip of a chain through the settings that need no search, and returns the next that
-// does. That can be the system itself.
+// advance moves the tip of a chain through the settings that need no search, and returns the next
+// that does. That can be the system itself.
 func (l *Ladder) advance(c *chain, f *Forecaster) Setting {
 	if !l.isPassed(c.tip) {
 		return c.tip
@@ -224,9 +224,9 @@ func (l *Ladder) isPassed(setting Setting) bool {
 	return !l.canMake(setting) || slices.ContainsFunc(l.rungs, covers)
 }
 
-// step returns the setting that follows another in a chain. It takes cheap steps together, because a
-// search for each would add up. If only the first is cheap, a value whose cost is unknown seems free,
-// and so is tried next.
+// step returns the setting that follows another in a chain. It takes cheap steps together, because
+// a search for each would add up. If only the first is cheap, a value whose cost is unknown seems
+// free, and so is tried next.
 func (l *Ladder) step(from Setting, f *Forecaster) Setting {
 	to := l.cheapest(from, f, func(Forecast) bool { return true })
 	if to == nil { // several values must rise together
@@ -271,8 +271,8 @@ func (l *Ladder) cheapest(from Setting, f *Forecaster, accepts func(Forecast) bo
 	return best
 }
 
-// above returns the next valid setting on an axis, or nil. Rollbacks wait for all upgrades: with fewer,
-// they seem to cost almost nothing.
+// above returns the next valid setting on an axis, or nil. Rollbacks wait for all upgrades: with
+// fewer, they seem to cost almost nothing.
 func (l *Ladder) above(from Setting, a axis) Setting {
 	if _, lacksUpgrades := from[upgradesName]; lacksUpgrades && a.name == rollbacksName {
 		return nil

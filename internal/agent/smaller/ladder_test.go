@@ -8,9 +8,9 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// climb searches with a total cost. result gives the cost of a system, and what it lacks. A search is
-// lost at a third of the total, or at once if its cost is negative. climb returns the ladder, and the
-// rungs that have ended.
+// climb searches with a total cost. result gives the cost of a system, and what it lacks. A search
+// is lost at a third of the total, or at once if its cost is negative. climb returns the ladder,
+// and the rungs that have ended.
 func climb(t *testing.T, total int64, result func(*model.System) (cost int64, lacks int)) (l *Ladder, ended []*Rung) {
 	space := spaceOf(t, Sizes, func(*model.System) {})
 	l = space.Ladder(2)

@@ -11,7 +11,8 @@ func BrokenTwin(v *explorer.Violation) string {
 	return fmt.Sprintf("the broken twin violates %q after %s; the search of the fixed twin begins", v.Property, plural(v.Moves, "move"))
 }
 
-// Step says what a running search is doing. It is empty while one without an effort explores states.
+// Step says what a running search is doing. It is empty while one without an effort explores
+// states.
 func Step(p explorer.Progress) string {
 	switch {
 	case !p.IsCheckingLiveness:

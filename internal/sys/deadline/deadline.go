@@ -7,8 +7,8 @@ import (
 	"errors"
 )
 
-// HasEnded reports whether a deadline has ended a context. Whoever cancels one because a deadline is
-// near gives context.DeadlineExceeded as the cause.
+// HasEnded reports whether a deadline has ended a context. Whoever cancels one because a deadline
+// is near gives context.DeadlineExceeded as the cause.
 func HasEnded(ctx context.Context) bool {
 	return ctx.Err() == context.DeadlineExceeded || errors.Is(context.Cause(ctx), context.DeadlineExceeded)
 }
