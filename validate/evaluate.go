@@ -179,14 +179,15 @@ func (c *propertyChecker) accept(q *Property, r *record, sometimes bool, a answe
 // conclude gives each property that is not judged its verdict and its reason. One step decides
 // "violated" and "reached", whatever is unknown after the others.
 func (c *propertyChecker) conclude() {
-	c.result.ObserverAssumes = c.excused[noPanic].clause()
+	c.assume(noPanic)
 	for i, p := range c.Sys.Properties {
-		c.result.Properties[i].Assumes = c.excused[p.Name].clause()
+		c.assume(p.Name)
 		switch q := &c.result.Properties[i]; {
 		case isOfWholeRuns(p):
 			q.NotJudged = "a run can go on after the end of its traces"
 		case q.Verdict == "violated", q.Verdict == "reached":
-			q.NotJudged, q.Assumes = "", ""
+			q.NotJudged = ""
+			delete(c.result.Assumes, p.Name)
 		case q.NotJudged != "":
 			q.Verdict = notJudged
 		case q.Verdict == notJudged:

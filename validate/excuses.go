@@ -75,11 +75,18 @@ func (c *propertyChecker) excuse(property string, r *record, read reads) {
 	}
 }
 
-// clause returns Property.Assumes. The excuse can be nil.
-func (x *excuse) clause() string {
-	if x == nil {
-		return ""
+// assume adds the excuse of a property to the report, if it has one.
+func (c *propertyChecker) assume(property string) {
+	if c.excused[property] == nil {
+		return
 	}
+	if c.result.Assumes == nil {
+		c.result.Assumes = map[string]string{}
+	}
+	c.result.Assumes[property] = c.excused[property].clause()
+}
+
+func (x *excuse) clause() string {
 	text := fmt.Sprintf("at step %d of agent %d (%s), expiries count that were due, but that no trace has", x.first.Seq, x.first.Agent, x.first.place)
 	var names []string
 	for _, e := range x.expiries {

@@ -46,8 +46,10 @@ type Report struct {
 	Properties []Property `json:"properties"` // in the system's order
 	Violation  *Violation `json:"violation"`  // the first; nil if there is none
 
-	// ObserverAssumes is Property.Assumes for an observer that panics on the recorded steps.
-	ObserverAssumes string `json:"observer_assumes,omitempty"`
+	// Assumes has an entry for each property that the recorded steps alone violate, or reach, although
+	// its verdict says otherwise; for a panic of the observer, that is "no panic". The entry is a clause
+	// that names the first such step, and the expiries which count although their nodes made no step.
+	Assumes map[string]string `json:"assumes,omitempty"`
 
 	// Notes has a sentence for each way in which the run has left what a search of the system tries, although
 	// its steps are valid. Notes do not change the verdict.
@@ -97,11 +99,6 @@ type Property struct {
 	// if the traces do not decide it, after at least one step. NotJudged then says why.
 	Verdict   string `json:"verdict"`
 	NotJudged string `json:"not_judged,omitempty"`
-
-	// Assumes is empty unless the recorded steps alone violate the property, or reach it, and the
-	// verdict says otherwise. It is then a clause that names the first such step, and the expiries
-	// which count at any of them although their nodes made no step.
-	Assumes string `json:"assumes,omitempty"`
 }
 
 // Violation is the first violation of a property.

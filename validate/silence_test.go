@@ -495,12 +495,12 @@ func TestAnExpiryThatChangesAResultIsNamed(t *testing.T) {
 	sys.Properties = []model.Property{never(haveOneTerm), model.Always("other", func(model.View) error { return nil })}
 	r := episode(t, sys, "lead 1", "take 2")
 	verdicts(t, r, Valid)
-	for want, clause := range map[string]string{"ping ends": r.Properties[0].Assumes, "lease ends": r.ObserverAssumes} {
+	for want, clause := range map[string]string{"ping ends": r.Assumes["never"], "lease ends": r.Assumes[noPanic]} {
 		if !strings.HasPrefix(clause, "at step 2 of agent 2 ") || !strings.Contains(clause, fmt.Sprintf("%q of agent 1", want)) {
 			t.Errorf("the report assumes %q", clause)
 		}
 	}
-	if clause := r.Properties[1].Assumes; clause != "" {
+	if clause := r.Assumes["other"]; clause != "" {
 		t.Errorf("a property that never fails assumes %q", clause)
 	}
 }
@@ -509,7 +509,7 @@ func TestTheExpiriesOfAllOutagesAreNamed(t *testing.T) {
 	agent := model.Of(renter{})
 	sys := &model.System{Agents: []model.Node{agent, agent, agent}, Properties: []model.Property{never(bothHold)}}
 	r := episode(t, sys, "lead 3", "lead 1", "lead 2", "restart 1", "take 1")
-	clause := r.Properties[0].Assumes
+	clause := r.Assumes["never"]
 	for id, want := range map[model.ID]bool{1: true, 2: true, 3: false} { // the property does not read agent 3
 		if strings.Contains(clause, fmt.Sprintf(`"lease ends" of agent %d`, id)) != want {
 			t.Errorf("for agent %d, the report assumes %q", id, clause)

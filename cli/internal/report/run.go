@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/cluster"
+	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
@@ -292,12 +293,12 @@ func assumedLines(r *validate.Report) (lines []string) {
 		if q.Kind == model.KindSometimes.String() {
 			outcome = "would be reached"
 		}
-		if q.Assumes != "" {
-			lines = append(lines, printable.Line(fmt.Sprintf(`"%s" %s, but %s`, q.Name, outcome, q.Assumes)))
+		if clause := r.Assumes[q.Name]; clause != "" {
+			lines = append(lines, printable.Line(fmt.Sprintf(`"%s" %s, but %s`, q.Name, outcome, clause)))
 		}
 	}
-	if r.ObserverAssumes != "" {
-		lines = append(lines, printable.Line("the observer would panic, but "+r.ObserverAssumes))
+	if clause := r.Assumes[audit.NoPanic]; clause != "" {
+		lines = append(lines, printable.Line("the observer would panic, but "+clause))
 	}
 	return lines
 }

@@ -14,7 +14,7 @@ func TestRunEndsWithItsVerdict(t *testing.T) {
 	valid := &validate.Report{Verdict: validate.Valid, Steps: 7}
 	invalid := &validate.Report{Verdict: validate.Invalid, FirstInvalid: &validate.Problem{Reason: "no such step"}}
 	violated := &validate.Report{Verdict: validate.Violated, Violation: &validate.Violation{Property: "safe", NoPath: "none"}}
-	assuming := &validate.Report{Verdict: validate.Valid, Steps: 7, ObserverAssumes: "an expiry counts"}
+	assuming := &validate.Report{Verdict: validate.Valid, Steps: 7, Assumes: map[string]string{"no panic": "an expiry counts"}}
 	fine := &cluster.History{Operations: 2, Linearizable: new(true)}
 	stale := &cluster.History{Linearizable: new(false), Unexplained: []cluster.Operation{{}}}
 	for _, tt := range []struct {
@@ -54,8 +54,9 @@ func TestAValidVerdictPointsToItsNotes(t *testing.T) {
 
 func TestAValidVerdictNamesTheExpiriesThatItAssumes(t *testing.T) {
 	var page terminal.Page
-	excused := validate.Property{Name: "one holder", Kind: "always", Verdict: "holds", Assumes: "an expiry counts"}
+	excused := validate.Property{Name: "one holder", Kind: "always", Verdict: "holds"}
 	r := &validate.Report{Verdict: validate.Valid, Steps: 7, Properties: []validate.Property{excused}}
+	r.Assumes = map[string]string{excused.Name: "an expiry counts"}
 	WriteValidation(&page, r, &model.System{Properties: []model.Property{{Name: excused.Name}}})
 	const want = `  "one holder" would be violated, but an expiry counts
 
