@@ -57,8 +57,15 @@ func TestAFixIsProvedWhereTheBugWas(t *testing.T) {
 	if r.Fixed.Verdict != explorer.Incomplete || r.Proof == nil {
 		t.Fatalf("the fixed twin is %s, with the proof %+v", r.Fixed.Verdict, r.Proof)
 	}
-	if want := map[string]int{"agents": 3, "max-timeouts": 6}; !maps.Equal(r.Proof.Lowered, want) || r.Proof.BrokenMoves != 6 {
+	if want := map[string]int{"agents": 4, "max-timeouts": 6}; !maps.Equal(r.Proof.Lowered, want) || r.Proof.BrokenMoves != 6 {
 		t.Errorf("the proof is %+v, want one with %v", r.Proof, want)
+	}
+	for _, s := range r.Fixed.Effort.Smaller {
+		isLowest := maps.Equal(s.Lowered, map[string]int{"agents": 3, "max-timeouts": 6})
+		isTooSmall := s.Lowered["agents"] == 2
+		if (isLowest || isTooSmall) && *s.HasBug != isLowest {
+			t.Errorf("with %v, HasBug is %t", s.Lowered, *s.HasBug)
+		}
 	}
 }
 
@@ -95,7 +102,7 @@ func TestAFixIsProvedInTheLargestSettingThatWasSearched(t *testing.T) {
 func TestAFixIsNotProvedWhereBothTwinsFail(t *testing.T) {
 	longtest.Require(t)
 	r := exploreTwinsWith(t, climbers(t, three), climbers(t, func(agents int) int { return map[int]int{3: 3}[agents] }), 8*littleWork)
-	if r.Fixed.Verdict != explorer.Incomplete || r.Proof == nil || r.Proof.Lowered["agents"] != 4 {
+	if r.Fixed.Verdict != explorer.Incomplete || r.Proof == nil || r.Proof.Lowered["agents"] != 5 {
 		t.Errorf("the fixed twin is %s, with the proof %+v", r.Fixed.Verdict, r.Proof)
 	}
 }
@@ -138,7 +145,7 @@ func TestAFixOfLivenessIsNotProvedWithoutTimeouts(t *testing.T) {
 	if r.Proof == nil {
 		t.Fatalf("the fixed twin is %s, without a proof", r.Fixed.Verdict)
 	}
-	if _, isLowered := r.Proof.Lowered["max-timeouts"]; isLowered || r.Proof.Lowered["max-drops"] != 1 {
+	if _, isLowered := r.Proof.Lowered["max-timeouts"]; isLowered || r.Proof.Lowered["max-drops"] != 13 {
 		t.Errorf("the proof is %+v", r.Proof)
 	}
 }
