@@ -43,8 +43,9 @@ type Effort struct {
 
 	// IsSymbolic reports that a symbolic search has made this proof. It counts only the states that no other covers with more
 	// messages or budget, up to 1<<62, and has no other counts.
-	// If that search is the sweep, states that no property can tell apart count as one.
-	IsSymbolic bool `json:"symbolic,omitempty"`
+	// If that search is the sweep, states that no property can tell apart count as one. JSON has the
+	// field even if it is false, because which search wins can change with a release.
+	IsSymbolic bool `json:"symbolic"`
 
 	// IsBySweep reports that the symbolic search of this proof was the sweep.
 	IsBySweep bool `json:"by_sweep,omitempty"`
