@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -69,12 +71,24 @@ func runPage(t *testing.T, name string) string {
 
 func withFreePorts(t *testing.T, script string) string {
 	for _, port := range []string{"7001", "7002", "7003", "8001", "8004"} {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
+		l := listenOnLowPort(t)
 		defer l.Close()
 		script = strings.ReplaceAll(script, "127.0.0.1:"+port, l.Addr().String())
 	}
 	return script
+}
+
+// listenOnLowPort takes a free port below 32768. The system gives higher ones to any process that
+// asks for port 0, so another test could take such a port before a tutorial has started its node.
+func listenOnLowPort(t *testing.T) net.Listener {
+	var err error
+	for range 100 {
+		var l net.Listener
+		l, err = net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 20000+rand.IntN(12000)))
+		if err == nil {
+			return l
+		}
+	}
+	t.Fatal(err)
+	return nil
 }
