@@ -112,13 +112,14 @@ func trySmaller(ctx context.Context, space *smaller.Space, o explorer.Options, s
 		}
 		states -= r.States
 		rung.Spent, rung.Work = r.States, r.States
+		endedEarly := command.EndedEarly(r)
 		switch {
 		case r.Violation != nil && r.TimeoutLimit != nil && rung.Setting.LowersTimeouts(): // the short search's own limit has stopped a timer
 		case r.Violation != nil:
 			violated = append(violated, shortSearch{rung.Setting, r})
-		case command.EndedEarly(r) && !r.Complete:
+		case endedEarly && !r.Complete:
 			rung.HasEnded, rung.IsLost = false, true
-		case r.Verdict != explorer.Violated && r.Verdict != explorer.Untested && !command.EndedEarly(r):
+		case r.Verdict != explorer.Violated && r.Verdict != explorer.Untested && !endedEarly:
 			passed = append(passed, shortSearch{rung.Setting, r})
 		}
 	}

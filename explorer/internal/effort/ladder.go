@@ -18,7 +18,8 @@ type Goal struct {
 	// follow.
 	Starts func() (starts []smaller.Start, canChange bool)
 
-	IsDone func() bool // no smaller setting can add anything
+	Counts func(smaller.Setting) bool // a proof there would be worth a user's next step
+	IsDone func() bool                // no smaller setting can add anything
 }
 
 // climber searches the settings that a ladder chooses. A search that takes longer than forecast
@@ -61,7 +62,12 @@ func (e *Effort) searchSmaller(t *Turn) error {
 		}
 		return starts, false
 	}
-	goal := Goal{Properties: e.Properties, Starts: starts, IsDone: func() bool { return false }}
+	goal := Goal{
+		Properties: e.Properties,
+		Starts:     starts,
+		Counts:     func(smaller.Setting) bool { return true },
+		IsDone:     func() bool { return false },
+	}
 	return e.climb(&climber{Goal: goal, policy: policyOf(e.Aim), turn: t})
 }
 

@@ -73,7 +73,7 @@ func (e *Effort) findRemedy() *Remedy {
 // itself, or else the largest of the settings that lack least.
 func (c *climber) addStep(r *Remedy, space *smaller.Space) {
 	e, forecaster := c.effort, c.ladder.Forecaster()
-	steps := c.ladder.Frontier()
+	steps := slices.DeleteFunc(c.ladder.Frontier(), func(r smaller.Rung) bool { return !c.Counts(r.Setting) })
 	slices.SortStableFunc(steps, func(a, b smaller.Rung) int {
 		return cmp.Or(cmp.Compare(a.Lacks, b.Lacks), cmp.Compare(forecaster.Of(b.Setting).Work, forecaster.Of(a.Setting).Work))
 	})

@@ -3,7 +3,7 @@ package effort
 import "github.com/caulk-go/caulk/explorer/internal/search"
 
 // This file has all numbers that divide the work of an effort. Judge a change by
-// bench/effort/corpus.
+// bench/effort/corpus. How costs are extrapolated is a matter of package smaller.
 
 // Aim is the verdict that an effort is expected to reach. It chooses the weights of the strategies.
 type Aim int
@@ -110,7 +110,7 @@ func policyOf(aim Aim) policy {
 // The ranks of the chains that do not begin at the best start; see smaller.Start.
 const (
 	FallbackRank = 2  // with another budget of timeouts
-	PilotRank    = 16 // below the bug of a twin, where a winner and the factors cost little
+	PilotRank    = 4 // below the bug of a twin, where a winner and the factors cost little
 )
 
 // fixPolicy is that of a fixed twin, for which a proof in a smaller setting counts.

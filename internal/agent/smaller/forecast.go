@@ -19,12 +19,14 @@ type Factor struct {
 // made.
 //
 // It takes the costliest rung below the setting, and multiplies by a factor for each value that is
-// higher. Most costs grow more slowly from step to step, so it takes them for powers of the values.
-// That errs on the low side, like all else that it cannot see, such as a fault that needs another.
+// higher. A rung whose search has not ended gives a lower bound in the same way.
+//
+// Most costs grow more slowly from step to step, so it takes them for powers of the values. That
+// errs on the low side, like all else that it cannot see, such as a fault that needs another.
 // Memory is taken to grow as work does.
 type Forecaster struct {
 	ladder  *Ladder
-	factors map[string]Factor // by axis
+	factors map[string][]Factor // by axis, from the cheapest pair of rungs to the costliest
 }
 
 // Forecast is a cost of the winning search of a setting. It is never below that of an unfinished
@@ -43,10 +45,10 @@ type Forecast struct {
 
 // Forecaster returns one for the results so far.
 func (l *Ladder) Forecaster() *Forecaster {
-	f := &Forecaster{ladder: l, factors: map[string]Factor{}}
+	f := &Forecaster{ladder: l, factors: map[string][]Factor{}}
 	measured := slices.DeleteFunc(slices.Clone(l.rungs), func(r *Rung) bool { return r.Work == 0 })
 	slices.SortStableFunc(measured, func(a, b *Rung) int { return cmp.Compare(a.Work, b.Work) })
-	for _, high := range measured { // the costliest pair comes last, and stays
+	for _, high := range measured {
 		for _, low := range measured {
 			if low.HasEnded && high.Setting.Includes(low.Setting) {
 				f.learn(low, high)
@@ -67,10 +69,20 @@ func (f *Forecaster) learn(low, high *Rung) {
 		Name: a.name, From: a.in(low.Setting), To: a.in(high.Setting), IsAtLeast: !high.HasEnded,
 		Work: float64(high.Work) / float64(low.Work),
 	}
-	known := f.factors[a.name]
-	if high.HasEnded || found.Work > known.scale(a, found.From, found.To) {
-		f.factors[a.name] = found
+	if high.HasEnded || found.Work > f.factor(a.name, found.From).scale(a, found.From, found.To) {
+		f.factors[a.name] = append(f.factors[a.name], found)
 	}
+}
+
+// factor returns the best one for raising a value, or the zero Factor. It prefers a pair that
+// begins no higher, because the first steps often cost far more than the later ones suggest.
+func (f *Forecaster) factor(name string, from int) (best Factor) {
+	for _, factor := range f.factors[name] {
+		if best.Work == 0 || factor.From <= max(from, best.From) {
+			best = factor
+		}
+	}
+	return best
 }
 
 // scale converts the factor to another step on its axis. Without a factor, the result is 1.
@@ -102,6 +114,7 @@ func (a axis) distance(from, to int) float64 {
 // Of returns the forecast for a setting. It is zero if nothing below it was searched.
 func (f *Forecaster) Of(setting Setting) (forecast Forecast) {
 	var base, furthest Rung
+	var least float64 // by the searches that have not ended
 	for _, r := range f.ladder.rungs {
 		isSame := maps.Equal(r.Setting, setting)
 		switch {
@@ -112,16 +125,19 @@ func (f *Forecaster) Of(setting Setting) (forecast Forecast) {
 			return Forecast{Work: float64(r.Work), Most: float64(r.Work), Memory: float64(r.Memory), IsMeasured: true}
 		case r.HasEnded && r.isBetterBase(base):
 			base = *r
-		case !r.HasEnded && r.Work > furthest.Work:
-			furthest = *r
+		case !r.HasEnded:
+			least = max(least, f.above(*r, setting).Work)
+			if r.Work > furthest.Work {
+				furthest = *r
+			}
 		}
 	}
 	forecast.Most = math.Inf(1)
 	if base.HasEnded {
 		forecast = f.above(base, setting)
 	}
-	isOverrun := float64(furthest.Work) > forecast.Work
-	forecast.Work = max(forecast.Work, float64(furthest.Work))
+	isOverrun := least > forecast.Work
+	forecast.Work = max(forecast.Work, least)
 	if isOverrun || !forecast.IsMeasured {
 		forecast.Most = max(forecast.Most, unmeasured*forecast.Work)
 	}
@@ -152,8 +168,8 @@ func (f *Forecaster) above(base Rung, setting Setting) Forecast {
 		if from == to {
 			continue
 		}
-		factor, isKnown := f.factors[a.name]
-		forecast.IsMeasured = forecast.IsMeasured && isKnown && !factor.IsAtLeast
+		factor := f.factor(a.name, from)
+		forecast.IsMeasured = forecast.IsMeasured && factor.Work > 0 && !factor.IsAtLeast
 		forecast.Work *= factor.scale(a, from, to)
 		ofOne := math.Pow(max(1, factor.Work), 1/max(1, steps(factor.From, factor.To)))
 		forecast.Most *= math.Pow(2*ofOne, steps(from, to))
@@ -165,8 +181,9 @@ func (f *Forecaster) above(base Rung, setting Setting) Forecast {
 // first.
 func (f *Forecaster) Factors(least float64) (factors []Factor) {
 	for _, name := range slices.Sorted(maps.Keys(f.factors)) {
-		if f.factors[name].Work >= least {
-			factors = append(factors, f.factors[name])
+		costliest := f.factor(name, unlimited)
+		if costliest.Work >= least {
+			factors = append(factors, costliest)
 		}
 	}
 	slices.SortStableFunc(factors, func(a, b Factor) int { return cmp.Compare(b.Work, a.Work) })

@@ -122,6 +122,34 @@ func TestAForecastFollowsFromTheCostliestPairs(t *testing.T) {
 	}
 }
 
+// The second call is expensive, and the third is free.
+func TestAForecastTakesTheFactorOfItsOwnStep(t *testing.T) {
+	l := spaceOf(t, Sizes, func(*model.System) {}).Ladder(2)
+	for calls, work := range []int64{10, 100, 100} {
+		r := l.Rung(Setting{"servers": 1, "calls": calls + 1})
+		r.Work, r.HasEnded = work, true
+	}
+	r := l.Rung(Setting{"servers": 2, "calls": 1})
+	r.Work, r.HasEnded = 1000, true
+	if got := l.Forecaster().Of(Setting{"servers": 2, "calls": 3}); math.Round(got.Work) != 10_000 {
+		t.Errorf("the forecast is %+v", got)
+	}
+}
+
+// Otherwise the system would seem as cheap as the unfinished setting, and take half of the work.
+func TestAnUnfinishedSearchRaisesTheForecastsAboveIt(t *testing.T) {
+	l := spaceOf(t, Sizes, func(*model.System) {}).Ladder(2)
+	for calls, work := range []int64{10, 50} {
+		r := l.Rung(Setting{"servers": 1, "calls": calls + 1, "max-crashes": 0})
+		r.Work, r.HasEnded = work, true
+	}
+	l.Rung(Setting{"servers": 2, "calls": 1}).Work = 1000
+	got := l.Forecaster().Of(Setting{"servers": 2, "calls": 2})
+	if math.Round(got.Work) != 5000 {
+		t.Errorf("the forecast is %+v", got)
+	}
+}
+
 func TestALadderEndsAboveAStartOfAnotherSpace(t *testing.T) {
 	l := spaceOf(t, Sizes, func(*model.System) {}).Ladder(2)
 	if r := l.Next(Start{Setting{"unknown": 1}, 1}); r != nil {

@@ -61,6 +61,7 @@ func proveLowered(r *explorer.Report, reader Reader) string {
 		}
 	}
 	var fields []string
+	others := ""
 	if found.Lowered != nil {
 		fields = append(fields, smaller.Setting(found.Lowered).String())
 	}
@@ -70,7 +71,10 @@ func proveLowered(r *explorer.Report, reader Reader) string {
 		if f.Properties != nil {
 			fields = append(fields, "only "+quoted(f.Properties, "and")+" in Options.Properties")
 			open = slices.DeleteFunc(open, func(name string) bool { return !slices.Contains(f.Properties, name) })
-			open = open[:min(1, len(open))]
+			if len(open) > 1 {
+				others = printable.Line(", and then likewise for " + quoted(open[1:], "and"))
+				open = open[:1]
+			}
 		}
 	}
 	flags := slices.Clone(found.Flags)
@@ -80,7 +84,7 @@ func proveLowered(r *explorer.Report, reader Reader) string {
 	command := reader.explore(append(flags, "--effort", strconv.Itoa(amount), "--aim", "holds")...)
 	switch {
 	case command != "":
-		return "run " + command
+		return "run " + command + others
 	case reader.Reader == knob.Test:
 		return printable.Line(fmt.Sprintf("add a case with %s that wants the verdict holds", printable.Enumerate(fields, "and")))
 	case found.Lowered != nil:
