@@ -99,7 +99,7 @@ func trySmaller(ctx context.Context, space *smaller.Space, o explorer.Options, s
 	const searchesAtLimit, rank = 3, 2
 	ladder, most := space.Ladder(rank), states/searchesAtLimit
 	for states > 0 && ctx.Err() == nil {
-		rung := ladder.Next(smaller.Start{Setting: space.Lowest(), Rank: 1})
+		rung, _ := ladder.Next(smaller.Start{Setting: space.Lowest(), Rank: 1})
 		if rung == nil {
 			break
 		}

@@ -1,7 +1,6 @@
 package effort
 
 import (
-	"math"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
@@ -39,7 +38,8 @@ type climber struct {
 
 	hasFailedWhole bool // it has given up in the system itself, or memory has run out
 
-	ofNext, ofWhole float64 // the forecasts for the current rung, and for the system itself
+	price   float64 // of the current rung; see smaller.Ladder.Next
+	ofWhole float64 // the forecast for the system itself
 }
 
 // searchSmaller is the strategy that searches smaller settings, from the smallest upward.
@@ -91,12 +91,13 @@ func (e *Effort) climb(c *climber) (err error) {
 	for hasMore := true; hasMore && err == nil && !c.IsDone(); {
 		starts, canChange := c.Starts()
 		c.addWhole()
-		next, forecaster := c.ladder.Next(starts...), c.ladder.Forecaster()
-		c.ofNext, c.ofWhole = math.Inf(1), forecaster.Of(nil).Work
+		next, price := c.ladder.Next(starts...)
+		forecaster := c.ladder.Forecaster()
+		c.price, c.ofWhole = price, forecaster.Of(nil).Work
 		switch {
 		case next != nil:
-			c.ofNext = forecaster.Of(next.Setting).Work
-			err = c.search(next, search.Work(min(c.ofNext, float64(search.Unlimited))))
+			forecast := min(forecaster.Of(next.Setting).Work, float64(search.Unlimited))
+			err = c.search(next, search.Work(forecast))
 		case canChange:
 			err = c.turn.Wait()
 		default:
@@ -112,7 +113,7 @@ func (e *Effort) climb(c *climber) (err error) {
 // precedes reports whether the ladder should get more work than the system itself.
 func (c *climber) precedes() bool {
 	ofWhole := max(c.ofWhole, float64(c.effort.furthest(c.winner).work))
-	isCheaper := c.ofNext < min(1, c.ofAll)*ofWhole
+	isCheaper := c.price < min(1, c.ofAll)*ofWhole
 	return isCheaper && !c.turn.isOver && float64(c.turn.work) < c.ofAll*ofWhole
 }
 

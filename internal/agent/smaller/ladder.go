@@ -82,31 +82,33 @@ func (l *Ladder) find(setting Setting) *Rung {
 	return l.rungs[i]
 }
 
-// Next returns the rung to search, among the settings that include one of some starts, of which the
-// first matters most. It is never the system itself, and nil if no other is left.
+// Next returns the rung to search and its price, among the settings that include one of some
+// starts, of which the first matters most. It is never the system itself, and nil if no other is
+// left.
 //
 // The cheapest goes first. Its price is its forecast, or what it has had if that is more. A chain
 // other than the first pays for all its rungs, times its rank. The later chains also pay for each
 // other, because there is always another cheap one.
-func (l *Ladder) Next(starts ...Start) *Rung {
+func (l *Ladder) Next(starts ...Start) (next *Rung, price float64) {
 	f := l.Forecaster()
 	l.arrange(starts, f)
 	chosen, price := l.cheapestOf(l.chains[:len(starts)], f)
 	later, ofLater := l.cheapestOf(l.chains[len(starts):], f)
-	if max(ofLater, l.rank*float64(spentOn(l.ofLater))) < price {
-		chosen = later
+	ofLater = max(ofLater, l.rank*float64(spentOn(l.ofLater)))
+	if ofLater < price {
+		chosen, price = later, ofLater
 	}
 	if chosen == nil {
-		return nil
+		return nil, price
 	}
-	next := l.Rung(l.advance(chosen, f))
+	next = l.Rung(l.advance(chosen, f))
 	if !slices.Contains(chosen.rungs, next) {
 		chosen.rungs = append(chosen.rungs, next)
 	}
 	if chosen == later && !slices.Contains(l.ofLater, next) {
 		l.ofLater = append(l.ofLater, next)
 	}
-	return next
+	return next, price
 }
 
 // cheapestOf returns the chain with the lowest price. Without one, the price is infinite.
