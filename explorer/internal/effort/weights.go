@@ -109,7 +109,7 @@ func policyOf(aim Aim) policy {
 
 // The ranks of the chains that do not begin at the best start; see smaller.Start.
 const (
-	FallbackRank = 2  // with another budget of timeouts
+	FallbackRank = 2 // with another budget of timeouts
 	PilotRank    = 4 // below the bug of a twin, where a winner and the factors cost little
 )
 
