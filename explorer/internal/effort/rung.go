@@ -37,10 +37,12 @@ func (c *climber) search(on *smaller.Rung, forecast search.Work) error {
 	hasMore := inner.RunUntil(func() bool { return inner.Spent() >= until || c.IsDone() })
 	furthest := inner.furthest(c.winner, c.last)
 	c.setCost(r.Rung, furthest)
+	// Twins report the caveats of their property, so these must not be an accident of a small sample.
+	isDecided := inner.decision.IsFinal && !inner.decision.PropertyNeedsClocks
 	switch {
 	case t.isStopped():
 		return ErrStopped
-	case hasMore && !inner.decision.IsFinal:
+	case hasMore && !isDecided:
 		return nil
 	}
 	return c.conclude(r)
@@ -187,8 +189,12 @@ func (e *Effort) describe(result *verdict.Smaller, properties []model.Property, 
 			result.LacksFaults = append(result.LacksFaults, f)
 		}
 	}
+	seen := d.Evidence
+	if d.IsWithoutClocks { // such an expiry may never happen in the setting
+		seen = a.Findings.Evidence
+	}
 	result.IdleTimers = slices.DeleteFunc(timerNames(e.System, e.found.Evidence), func(name string) bool {
-		return slices.Contains(timerNames(result.System, d.Evidence), name)
+		return slices.Contains(timerNames(result.System, seen), name)
 	})
 	return d.IsFinal
 }

@@ -83,12 +83,29 @@ func (j *judge) checkClocks() {
 		isAlike := func(other Caveat) bool {
 			return other.Kind == c.Kind && other.Property == c.Property && other.Timer == c.Timer
 		}
-		if c.Kind == PreventedFault || slices.ContainsFunc(j.Caveats, isAlike) { // a proof has no fewer faults
+		hasMoreOwners := c.Kind == IdleTimer && j.expiresOnlyInProof(c.Timer)
+		isKnown := slices.ContainsFunc(j.Caveats, isAlike) && !hasMoreOwners
+		if c.Kind == PreventedFault || isKnown { // a proof has no fewer faults
 			continue
 		}
 		c.Text += "; that is different if countdowns can expire at any moment"
-		j.Caveats, j.NeedsClocks = append(j.Caveats, c), true
+		if hasMoreOwners {
+			j.Caveats = slices.DeleteFunc(j.Caveats, isAlike)
+		}
+		j.Caveats = append(j.Caveats, c)
+		j.NeedsClocks = true
+		j.PropertyNeedsClocks = j.PropertyNeedsClocks || c.Property != ""
 	}
+}
+
+// expiresOnlyInProof reports whether that is true of some agent's timer with a name.
+func (j *judge) expiresOnlyInProof(name string) bool {
+	for _, timer := range search.Timers(j.sys) {
+		if timer.Action == name && j.Evidence.Expired[timer] && !j.found.Evidence.Expired[timer] {
+			return true
+		}
+	}
+	return false
 }
 
 // add adds a caveat, unless the decision has it, and returns its text. The name of the property can be empty.

@@ -104,7 +104,7 @@ func lacking(s explorer.SmallerSetting) string {
 		parts = append(parts, "no "+printable.Enumerate(s.LacksFaults, "or"))
 	}
 	if len(s.IdleTimers) > 0 {
-		parts = append(parts, "no timeout "+quoted(s.IdleTimers, "or"))
+		parts = append(parts, "no timeout "+quoted(s.IdleTimers, "or")+" was seen")
 	}
 	if len(s.Unreached) > 0 {
 		parts = append(parts, "never "+quoted(s.Unreached, "or"))
