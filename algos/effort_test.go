@@ -15,14 +15,11 @@ func TestScenarioWithAnEffort(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sys, err := algorithm.System(model.Config{Params: map[string]int{"managers": 4}})
-	if err != nil {
-		t.Fatal(err)
-	}
 	scenario.Run(t, []scenario.Case{{
-		Name:    "four managers",
-		System:  sys,
-		Options: explorer.Options{Effort: 1, Algorithm: algorithm},
-		Want:    scenario.Want{NoViolation: true, Strict: true, Proved: map[string]int{"managers": 3}},
+		Name:      "four managers",
+		Algorithm: algorithm,
+		Config:    model.Config{Params: map[string]int{"managers": 4}},
+		Options:   explorer.Options{Effort: 1},
+		Want:      scenario.Want{NoViolation: true, Strict: true, Proved: map[string]int{"managers": 3}},
 	}})
 }

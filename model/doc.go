@@ -3,7 +3,8 @@
 // A first protocol needs a dozen names:
 //
 //   - An [Agent] is one participant, with an [ID]. Its methods Fresh and Receive are pure functions
-//     that return its next state, and a [Message] for each receiver. [ToOthers] makes a broadcast.
+//     that return its next state, and a [Message] for each receiver. [Send] and [Message.Reply]
+//     make one message, and [ToOthers] makes a broadcast.
 //   - An [Action] is what an agent does by itself, for example when a [Timer] expires.
 //   - An [IDSet] counts votes or acknowledgements.
 //   - A [System] has agents, a network, faults and properties. [Of] turns an agent into a [Node] for it.

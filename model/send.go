@@ -9,6 +9,14 @@ func IDs(n int) []ID {
 	return ids
 }
 
+// Send returns one message, as the result of a handler. If M is an interface, the call must name it:
+// Send[Body](leader, Vote{}).
+func Send[M any](to ID, body M) []Message[M] { return []Message[M]{{To: to, Body: body}} }
+
+// Reply returns one message to the sender of m, as the result of a handler. The body of m must not
+// be [Anonymous], because its sender is then unknown.
+func (m Message[M]) Reply(body M) []Message[M] { return []Message[M]{{To: m.From, Body: body}} }
+
 // ToAll returns a message with the body to each of the agents, in their order. If M is an interface, the call must
 // name it: ToAll[Body](ids, Commit{}).
 func ToAll[M any](agents []ID, body M) []Message[M] {

@@ -6,6 +6,19 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
+func ExampleSend() {
+	fmt.Printf("%+v\n", model.Send(3, "commit"))
+	// Output: [{From:0 To:3 Body:commit}]
+}
+
+func ExampleMessage_Reply() {
+	type Ping struct{}
+	type Pong struct{ N int }
+	m := model.Message[any]{From: 1, To: 2, Body: Ping{}}
+	fmt.Printf("%+v\n", m.Reply(Pong{7}))
+	// Output: [{From:0 To:1 Body:{N:7}}]
+}
+
 func ExampleToAll() {
 	fmt.Printf("%+v\n", model.ToAll([]model.ID{3, 1}, "commit"))
 	// Output: [{From:0 To:3 Body:commit} {From:0 To:1 Body:commit}]

@@ -84,10 +84,11 @@ type System struct {
 	// an assumption would not hold does not happen. The verdict names the assumptions.
 	Assumptions []Assumption
 
-	// Values contains a value of each type that an interface in a state or message can
-	// contain, for agents that run on a real network. It is needed only for types that appear
-	// late in a run; caulk finds the others. The same goes for constants that handlers compare by
-	// their address, such as sentinel errors. Of the searches, only that of scenario.Rolling uses it.
+	// Values contains a value of each type that an interface in a state, or in a field of a message,
+	// can contain, for agents that run on a real network. The types of the messages themselves belong
+	// into Bodies. It is needed only for types that appear late in a run; caulk finds the others. The
+	// same goes for constants that handlers compare by their address, such as sentinel errors. Of the
+	// searches, only that of scenario.Rolling uses it.
 	Values []any
 
 	// Snapshot is the start state, instead of Starts. It can be nil.
@@ -102,7 +103,8 @@ type System struct {
 	Fairness []Fairness
 
 	// Bodies contains a message body of each kind, in any order. After a complete search, a note
-	// names the kinds that are never sent. It can be nil.
+	// names the kinds that are never sent. It can be nil. If the type of the bodies is an interface,
+	// nodes and scenario.Rolling also learn its concrete types from this list.
 	Bodies []any
 
 	// Boundary limits the model: caulk checks states for which it returns false, but does

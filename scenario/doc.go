@@ -13,6 +13,8 @@
 // that must be violated; without it, a handler that panics also passes. Package model explains how to write
 // the System, and lists the methods that its agents can have.
 //
+// A case can name an Algorithm in place of a finished System, and Change its network and faults.
+//
 // [RunTwins] checks that a fix cures a bug, and [Replay] repeats a stored path as a regression test.
 // [Rolling] makes the system of an upgrade from one version to the next.
 //

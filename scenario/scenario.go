@@ -18,12 +18,23 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// Case is a system, search options, and the expected report.
+// Case is a system, search options, and the expected report. Set either System or Algorithm.
 type Case struct {
 	Name    string // name of the subtest; empty: the command-line flags of the system
 	System  model.System
 	Options explorer.Options // the zero value searches all states, up to the first violation
 	Want    Want
+
+	// Algorithm makes the system from Config. It also serves as Options.Algorithm, so an effort can
+	// search smaller settings.
+	Algorithm *model.Algorithm
+	Config    model.Config
+
+	// Change modifies the system before its search, and can be nil. System.Budgets is a map of its own,
+	// and not nil. Smaller settings repeat what the flags of the command can change, too: the network,
+	// the starts, the faults and their budgets, TimersLast and SlowRestarts. After a change of code,
+	// such as a property, an effort lowers only budgets; so choose properties with Options.Properties.
+	Change func(sys *model.System)
 }
 
 // Want is the expected report. Fields with their zero value are not checked. So set Verdict: a
@@ -67,7 +78,7 @@ type Want struct {
 	// Proved is a smaller setting in which a complete search must test every property, except Sometimes properties,
 	// and find no violation, however much work that is. It contains the values
 	// that are lower than in the System, by the names that an effort prints: {"agents": 3, "terms": 2, "max-timeouts": 1}.
-	// Agents and parameters need explorer.Options.Algorithm. Without a Verdict, Proved implies NoViolation.
+	// Agents and parameters need an Algorithm. Without a Verdict, Proved implies NoViolation.
 	Proved map[string]int
 
 	// The search.
@@ -131,6 +142,7 @@ type Want struct {
 func Run(t *testing.T, cases []Case) {
 	t.Helper()
 	for _, c := range cases {
+		c, err := c.made()
 		name := c.Name
 		if name == "" {
 			name = strings.Join(trace.SettingOf(&c.System).Flags()[1:], " ")
@@ -138,7 +150,11 @@ func Run(t *testing.T, cases []Case) {
 		t.Run(name, func(t *testing.T) {
 			t.Helper()
 			c.Options.Aim = aimOf(c)
-			if _, isCommand := selected(t); isCommand {
+			_, isCommand := selected(t)
+			if err != nil {
+				t.Fatal(printable.Line(err.Error()))
+			}
+			if isCommand {
 				runCommand(t, "", c.System, c.Options)
 			}
 			finish := outcome.Begin(t, nameOf(t), 1)

@@ -11,9 +11,11 @@ import (
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/wording"
+	"github.com/caulk-go/caulk/model"
 )
 
-// Twins are a system with a bug, and the same system with its fix. They can come from two algorithms, or from one with different parameters.
+// Twins are a system with a bug, and the same system with its fix. If a parameter of one algorithm
+// turns the fix on, set Algorithm and Fix. Otherwise set Broken and Fixed.
 type Twins struct {
 	Name          string // of the subtest; empty: that of the fixed twin
 	Broken, Fixed explorer.Twin
@@ -26,6 +28,14 @@ type Twins struct {
 	Strict       bool
 	Accept       []explorer.Caveat
 	AcceptStalls bool
+
+	// Algorithm makes both twins from Config, and their smaller settings.
+	Algorithm *model.Algorithm
+	Config    model.Config
+
+	// Fix is the name of the parameter in which they differ. The fixed twin has its Max. The broken twin
+	// has its Min, unless Config has another value, such as that of a fix which was not enough.
+	Fix string
 }
 
 // RunTwins runs each pair as a parallel subtest, as Run does; see explorer.ExploreTwins. The broken twin must have a violation, and the
@@ -38,9 +48,16 @@ type Twins struct {
 func RunTwins(t *testing.T, pairs []Twins) {
 	t.Helper()
 	for _, pair := range pairs {
+		pair, err := pair.made()
 		t.Run(cmp.Or(pair.Name, pair.Fixed.System.Name), func(t *testing.T) {
 			t.Helper()
-			pair.runCommand(t)
+			variant, isCommand := selected(t, brokenVariant)
+			if err != nil {
+				t.Fatal(printable.Line(err.Error()))
+			}
+			if isCommand {
+				pair.runCommand(t, variant)
+			}
 			finish := outcome.Begin(t, nameOf(t), 1)
 			failure := inParallel(t, func(interrupt context.Context) string {
 				t.Helper()
@@ -61,12 +78,8 @@ const brokenVariant = "/broken"
 const brokenPrefix = "broken-"
 
 // runCommand is the function runCommand for the twin that the command line names.
-func (pair Twins) runCommand(t *testing.T) {
+func (pair Twins) runCommand(t *testing.T, variant string) {
 	t.Helper()
-	variant, isCommand := selected(t, brokenVariant)
-	if !isCommand {
-		return
-	}
 	twin := pair.Fixed
 	pair.Options.Aim = explorer.AimAtNoViolation
 	if variant == brokenVariant {
