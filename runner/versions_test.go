@@ -220,3 +220,65 @@ func TestTheQueuesOfAStopAreConverted(t *testing.T) {
 		})
 	})
 }
+
+// hintedParcel is parcel1 with an optional field.
+type hintedParcel struct {
+	N    int
+	Hint int `caulk:"optional"`
+}
+
+func TestAnOptionalFieldIsSkipped(t *testing.T) {
+	older, newer := porter1(), model.Of(porter[hintedParcel]{})
+	closedOlder, closedNewer := model.Of(porter[parcel1]{isClosed: true}), model.Of(porter[hintedParcel]{isClosed: true})
+	const lost = "has lost an optional field"
+	hinted := hintedParcel{N: 7, Hint: 1}
+	for name, test := range map[string]func(f *fleet){
+		"on arrival": func(f *fleet) {
+			f.start(2, 1, older)
+			f.post(hinted)
+			f.start(2, 2, newer)
+			f.expect(2, 1, 0)
+		},
+		"in an inbox, by a rollback": func(f *fleet) {
+			f.start(2, 2, closedNewer)
+			f.post(hinted)
+			f.start(2, 1, older)
+			f.expect(2, 1, 0)
+		},
+		"before an upgrade": func(f *fleet) {
+			f.start(2, 1, closedOlder)
+			f.post(hinted)
+			f.start(2, 1, closedOlder)
+			f.expect(2, 0, 0)
+			f.start(2, 2, newer)
+			f.expect(2, 1, 0, lost)
+		},
+		"not if it is zero": func(f *fleet) {
+			f.start(2, 1, closedOlder)
+			f.post(hintedParcel{N: 7})
+			f.start(2, 2, newer)
+			f.expect(2, 1, 0)
+		},
+		"between a rollback and an upgrade": func(f *fleet) {
+			f.start(2, 2, closedNewer)
+			f.post(hinted)
+			f.start(2, 1, closedOlder)
+			f.start(2, 2, newer)
+			f.expect(2, 1, 0, lost)
+		},
+		"before it is sent": func(f *fleet) {
+			f.post(hinted)
+			f.start(1, 1, older)
+			f.start(2, 2, newer)
+			f.expect(1, 0, 0, lost)
+			f.expect(2, 1, 0)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withFleet(t, func(t *testing.T, f *fleet) {
+				f.start(1, 2, newer)
+				test(f)
+			})
+		})
+	}
+}

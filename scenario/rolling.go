@@ -16,10 +16,11 @@ import (
 // The budget [model.Rollbacks] of the result is the number of agents that can be upgraded.
 //
 // Messages are converted by the names of their fields, as between nodes with a
-// runner.Config.Version. If a node cannot take the message of another, or would refuse its data in
-// an upgrade, the property "no panic" is violated, and the reason names the field or the kind. If
-// only the name or the package of a type causes that refusal, the verdict assumes that the real
-// builds keep both.
+// runner.Config.Version. A receiver skips a field with the tag `caulk:"optional"` if its version
+// lacks that field. If a node cannot take the message of another, or would refuse its data in an
+// upgrade, the property "no panic" is violated, and the reason names the field or the kind. If only
+// the name or the package of a type causes that refusal, the verdict assumes that the real builds
+// keep both.
 //
 // Properties, the observer and fairness classes see old states and messages in the newer types, but
 // never through a migration: each field has the value of the older field with its name. If they get

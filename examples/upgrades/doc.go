@@ -10,6 +10,8 @@
 //   - digests_test.go: two upgraded nodes of ScyllaDB discard a digest that an old node needs.
 //   - ordinals_test.go: Zeebe removes a constant whose number is still on disk.
 //
+// Package shardid has a sixth, in which old nodes skip an optional field.
+//
 // The models were written with the causes known, and run no code of these systems. To see the path
 // to each violation, run:
 //

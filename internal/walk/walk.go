@@ -174,6 +174,7 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 		received := w.SentOf(messageOf(m))
 		messages.apply(m.Kind, received, &step, number)
 		step.Receives = received.Kind
+		step.What += w.skipped(m, at)
 		if received.SaysMore {
 			step.Details = []string{"message: " + received.Text}
 		}

@@ -7,8 +7,10 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/agent/version"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
 )
 
@@ -102,6 +104,27 @@ func (w Words) textOf(m model.Message[any]) (text string) {
 		}
 	}
 	return text
+}
+
+// skipped returns the clause about the optional fields that the receiver of a move skips in a state,
+// or "". The message of a stand-in has the version of its receiver.
+func (w *walker) skipped(m model.Move, at stepper.State) string {
+	isHandled := m.Kind.Handler() != "" && w.sys.Has(m.To) == nil
+	if !isHandled {
+		return ""
+	}
+	receiver, hasVersions := w.sys.Node(m.To).Versions().(version.Agent)
+	if !hasVersions {
+		return ""
+	}
+	if w.sys.Has(m.From) == nil && w.sys.Node(m.From).Versions().(version.Agent).IsStandIn() {
+		return ""
+	}
+	fields := receiver.Skips(w.stepper.Local(at, m.To).State, m.Body)
+	if fields == nil {
+		return ""
+	}
+	return ", skips " + printable.Enumerate(fields, "and")
 }
 
 // contentText returns the text of a body that is no struct. It leaves out the names of predeclared types,

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 
+	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/agent/version"
 	"github.com/caulk-go/caulk/model"
 )
@@ -21,27 +22,48 @@ func (r *rollout) inFlight(body any) any {
 		return old
 	}
 	original := encode(r.older.encoders.Body, body)
-	text, converted, err := r.newer.ConvertBody(r.older.schema, original)
-	if err == nil {
-		text, _, err = r.older.ConvertBody(r.newer.schema, text)
-	}
-	if err != nil || !bytes.Equal(text, original) || hidesSender(body) != hidesSender(converted) {
+	converted, err := r.newer.ConvertBody(r.older.schema, original)
+	if err != nil {
 		return old
 	}
-	return converted
+	back, err := r.older.ConvertBody(r.newer.schema, converted.Text)
+	if err != nil || !bytes.Equal(back.Text, original) || hidesSender(body) != hidesSender(converted.Value) {
+		return old
+	}
+	return converted.Value
 }
 
 // convert returns a message in flight as the version that has not sent it gets it from a peer.
 func (r *rollout) convert(body any) (any, error) {
+	converted, err := r.conversion(body)
+	return converted.Value, err
+}
+
+// conversion is convert, with the fields that it skips.
+func (r *rollout) conversion(body any) (machine.Converted, error) {
 	from, to := r.newer, r.older
 	if version.IsOld(body) {
 		from, to = r.older, r.newer
 	}
 	if r.messages.isTrivial() {
-		return version.Own(body), nil
+		return machine.Converted{Value: version.Own(body)}, nil
 	}
-	_, converted, err := to.ConvertBody(from.schema, encode(from.encoders.Body, version.Own(body)))
-	return converted, err
+	return to.ConvertBody(from.schema, encode(from.encoders.Body, version.Own(body)))
+}
+
+// skipped returns the optional fields of a message in flight that the other version skips.
+func (r *rollout) skipped(body any) []string {
+	converted, _ := r.conversion(body) // a misfit skips nothing
+	return converted.Skipped
+}
+
+// Skips implements version.Agent.
+func (n *node) Skips(state, body any) []string {
+	s, _ := n.open(state)
+	if n.IsStandIn() || version.IsOld(body) == s.isOld {
+		return nil
+	}
+	return n.r.skipped(body)
 }
 
 // misfit returns why the version that has not sent a message in flight cannot take it, or nil.

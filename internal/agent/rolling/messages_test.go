@@ -3,8 +3,10 @@ package rolling_test
 import (
 	"testing"
 
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/scenario"
+	"github.com/caulk-go/caulk/trace"
 )
 
 type (
@@ -52,6 +54,35 @@ func TestMessagesBetweenVersions(t *testing.T) {
 	} {
 		c.newer.Lossy = true // which excuses nothing
 		expect(t, rolling(t, c.older, c.newer, scenario.Rollout{}), c.want)
+	}
+}
+
+// hinted is plain with an optional field.
+type hinted struct {
+	N   int
+	Fee int `caulk:"optional"`
+}
+
+// paying returns two agents that send each other 7, and record what they make of it.
+func paying[M any](body M, sum func(M) int) model.System {
+	return pair(agent[int, M]{
+		fresh:   func(self model.ID) (int, []model.Message[M]) { return 0, model.Send(peer(self), body) },
+		receive: func(_ int, m model.Message[M]) (int, []model.Message[M]) { return sum(m.Body), nil },
+	}, model.EachAgent("it gets 7", func(_ model.ID, n int) error { return failIf(n != 0 && n != 7) }))
+}
+
+func TestAnOptionalFieldIsSkipped(t *testing.T) {
+	short := paying(plain{7}, func(p plain) int { return p.N })
+	safe := paying(hinted{7, 1}, func(p hinted) int { return p.N })
+	unsafe := paying(hinted{6, 1}, func(p hinted) int { return p.N + p.Fee })
+	expect(t, rolling(t, short, safe, scenario.Rollout{}), "holds: no queued message loses an optional field")
+	expect(t, rolling(t, safe, short, scenario.Rollout{}), "holds: no queued message loses an optional field")
+	for _, sys := range []model.System{rolling(t, short, unsafe, scenario.Rollout{}), rolling(t, unsafe, short, scenario.Rollout{})} {
+		r := expect(t, sys, "violated: it gets 7")
+		steps := walk.Along(&sys, nil, trace.Path{Steps: r.Violation.Path}, "").Steps
+		if what := steps[len(steps)-1].What; what != "hinted N 6 Fee 1, skips Fee" {
+			t.Errorf("the last step is %q", what)
+		}
 	}
 }
 

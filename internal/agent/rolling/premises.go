@@ -43,6 +43,10 @@ func (n *node) Premises(sys *model.System) (clauses []string) {
 	if !n.r.messages.isTrivial() {
 		clauses = append(clauses, "no message waits in the queue of a node whose version cannot take it")
 	}
+	hasOptional := n.r.older.schema.HasOptional() || n.r.newer.schema.HasOptional()
+	if hasOptional && !n.r.messages.isTrivial() && sys.Network != model.TCP { // on tcp, no queue is stored
+		clauses = append(clauses, "no queued message loses an optional field and then reaches a version that has it")
+	}
 	if !slices.Contains(sys.Upgrade, n.id) {
 		return append(clauses, n.name()+" keeps the older version")
 	}

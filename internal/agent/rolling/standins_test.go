@@ -153,6 +153,7 @@ func TestAnAnswerPassesThroughTheNodeOfItsClient(t *testing.T) {
 		"the same node answers":  {calling(plain{}, plain{}, 1), calling(longer{}, longer{Fee: 1}, 1), ""},
 		"the new field is zero":  {calling(plain{}, plain{}, 2), calling(longer{}, longer{}, 2), ""},
 		"another node answers":   {calling(plain{}, plain{}, 2), calling(longer{}, longer{Fee: 1}, 2), "a node of the older version drops the answer longer"},
+		"an optional field":      {calling(plain{}, plain{}, 2), calling(hinted{}, hinted{Fee: 1}, 2), "passes on only a part of the answer hinted"},
 		"a field is removed":     {calling(longer{}, longer{Fee: 1}, 2), calling(plain{}, plain{}, 2), "a node of the newer version drops the answer longer"},
 		"a new field in a call":  {calling(plain{}, plain{}, 1), calling(longer{Fee: 1}, longer{}, 1), ""},
 		"a new kind of calls":    {knowing(calling[any](plain{}, plain{}, 1)), knowing(calling[any](amount{}, plain{}, 1)), "old agents ignore the message amount"},

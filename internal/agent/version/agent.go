@@ -11,6 +11,9 @@ type Agent interface {
 	// KindOf returns the kind of a message: that of its newer form, if it has one.
 	KindOf(body any) string
 
+	// Skips returns the optional fields that the agent, in a state, does not get of a node's message.
+	Skips(state, body any) []string
+
 	// OfCall returns the remark about a message that this stand-in sends.
 	OfCall(body any) Remark
 

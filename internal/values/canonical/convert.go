@@ -16,12 +16,27 @@ import (
 //
 // It returns a *[LossError] rather than lose or change any other value.
 func (c *Codec) Convert(s *Schema, b []byte) (any, error) {
+	return c.convert(converter{types: c.types}, s, b)
+}
+
+// ConvertMessage is Convert, but skips an optional field that has no counterpart; see
+// [Codec.MessageSchema]. It returns the names of those that were not zero, each once.
+func (c *Codec) ConvertMessage(s *Schema, b []byte) (_ any, skipped []string, _ error) {
+	v, err := c.convert(converter{types: c.types, skipped: &skipped}, s, b)
+	if err != nil {
+		return nil, nil, err
+	}
+	slices.Sort(skipped)
+	return v, slices.Compact(skipped), nil
+}
+
+func (c *Codec) convert(by converter, s *Schema, b []byte) (any, error) {
 	t, err := s.parse(b, c.plan.typ)
 	if err != nil {
 		return nil, err
 	}
 	v := reflect.New(c.plan.typ).Elem()
-	if loss := (converter{types: c.types}).assign(t, c.plan, v); loss != nil {
+	if loss := by.assign(t, c.plan, v); loss != nil {
 		return nil, loss
 	}
 	return v.Interface(), nil
@@ -58,7 +73,8 @@ func (e *LossError) in(segment string) *LossError {
 
 // converter makes values of trees.
 type converter struct {
-	types *Types
+	types   *Types
+	skipped *[]string // nil unless it may skip optional fields
 
 	// Only ConvertCommon sets these.
 	ids  *Identities
@@ -142,6 +158,9 @@ func (c converter) assignFields(t tree, p *plan, v reflect.Value) *LossError {
 		switch {
 		case stored.displaced, at >= 0 && assigned[at]:
 			return &LossError{Path: stored.Name, Reason: "has a value, and another field is renamed to it"}
+		case at < 0 && stored.Optional && c.skipped != nil:
+			*c.skipped = append(*c.skipped, stored.Name)
+			continue
 		case at < 0:
 			return &LossError{stored.Name, "has a value, but " + baseName(p.typ) + " has no such field", true}
 		}

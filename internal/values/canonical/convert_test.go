@@ -121,6 +121,66 @@ func TestConvert(t *testing.T) {
 	}
 }
 
+func TestOnlyAMessageSkipsOptionalFields(t *testing.T) {
+	type tagged struct {
+		A int
+		B int `caulk:"optional"`
+	}
+	from, err := NewTypes().Codec(reflect.TypeFor[[]tagged]())
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := from.Append(nil, []tagged{{1, 2}, {3, 4}, {5, 0}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	to, _ := NewTypes().Codec(reflect.TypeFor[[]fieldA[int]]())
+	got, skipped, err := to.ConvertMessage(from.MessageSchema(), text)
+	if err != nil || !reflect.DeepEqual(got, []fieldA[int]{{1}, {3}, {5}}) || !reflect.DeepEqual(skipped, []string{"B"}) {
+		t.Errorf("it gives %v without %v, and the error %v", got, skipped, err)
+	}
+	if _, err := to.Convert(from.MessageSchema(), text); err == nil {
+		t.Error("Convert skips the field")
+	}
+	if from.Schema().HasOptional() {
+		t.Error("the schema of a stored state has the tag")
+	}
+	lacksA, _ := NewTypes().Codec(reflect.TypeFor[[]fieldB[int]]())
+	if _, _, err := lacksA.ConvertMessage(from.MessageSchema(), text); err == nil {
+		t.Error("a field without the tag is skipped")
+	}
+	otherB, _ := NewTypes().Codec(reflect.TypeFor[[]struct {
+		A int
+		B bool
+	}]())
+	if _, _, err := otherB.ConvertMessage(from.MessageSchema(), text); err == nil {
+		t.Error("a field that does not fit is skipped")
+	}
+}
+
+func TestTheTagOptionalChangesNoFingerprint(t *testing.T) {
+	fingerprint := func(v any) string {
+		text, err := NewTypes().Fingerprint(reflect.TypeOf(v))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return text
+	}
+	plain := func() any {
+		type note struct{ A int }
+		return note{}
+	}
+	tagged := func() any {
+		type note struct {
+			A int `caulk:"optional"`
+		}
+		return note{}
+	}
+	if fingerprint(plain()) != fingerprint(tagged()) {
+		t.Error("the fingerprints differ")
+	}
+}
+
 func TestInvalidSchemasAreRefused(t *testing.T) {
 	c := codecOf(t, NewTypes(), reflect.TypeFor[fieldsAB]())
 	for _, text := range []string{

@@ -3,6 +3,7 @@ package canonical
 import (
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 )
 
@@ -45,6 +46,7 @@ type field struct {
 	name     string
 	exported bool
 	sorted   bool // a slice with the tag `caulk:"sorted"`; see Codec.AppendReplaced
+	optional bool // it has the tag `caulk:"optional"`; see Codec.MessageSchema
 }
 
 // of returns the value of the field in the addressable struct v.
@@ -209,8 +211,12 @@ func (c *compiler) structure(p *plan) *refusal {
 		if r != nil {
 			return r.at("." + f.Name)
 		}
-		sorted := fp.kind == reflect.Slice && f.Tag.Get("caulk") == "sorted"
-		p.fields = append(p.fields, field{plan: fp, index: i, name: f.Name, exported: f.IsExported(), sorted: sorted})
+		options := strings.Split(f.Tag.Get("caulk"), ",")
+		p.fields = append(p.fields, field{
+			plan: fp, index: i, name: f.Name, exported: f.IsExported(),
+			sorted:   fp.kind == reflect.Slice && slices.Contains(options, "sorted"),
+			optional: slices.Contains(options, "optional"),
+		})
 		p.least += fp.least
 	}
 	if p.least == 0 && p.typ.Size() > 0 {

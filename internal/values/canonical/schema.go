@@ -36,6 +36,7 @@ type member struct {
 	Name     string `json:"name"`
 	Shape    int    `json:"shape"`
 	Embedded bool   `json:"embedded,omitempty"`
+	Optional bool   `json:"optional,omitempty"` // only in a MessageSchema
 
 	displaced bool // Rename has given its name to another field
 }
@@ -51,9 +52,24 @@ type variant struct {
 const discarded = "_"
 
 // Schema describes the encodings of c, with the dynamic types that are known now.
-func (c *Codec) Schema() *Schema {
-	s := &Schema{Dynamic: map[string]variant{}}
+func (c *Codec) Schema() *Schema { return c.describe(map[*plan]int{}) }
+
+// MessageSchema is Schema, and also marks the fields with the tag `caulk:"optional"`, which
+// [Codec.ConvertMessage] can skip. No stored state has these marks, so none can lose a field.
+func (c *Codec) MessageSchema() *Schema {
 	indexes := map[*plan]int{}
+	s := c.describe(indexes)
+	for p, i := range indexes { //tidy:unordered each plan has its own shape
+		for j, f := range p.fields {
+			s.Shapes[i].Fields[j].Optional = f.optional
+		}
+	}
+	return s
+}
+
+// describe returns the schema, and adds the index of each plan's shape to a map.
+func (c *Codec) describe(indexes map[*plan]int) *Schema {
+	s := &Schema{Dynamic: map[string]variant{}}
 	s.add(c.plan, indexes)
 	known := c.types.dynamic.Load().byTag
 	for _, tag := range slices.Sorted(maps.Keys(known)) {
@@ -282,4 +298,11 @@ func (s *Schema) HasPointers() bool {
 // HasInterfaces reports whether the encodings can contain the names of types.
 func (s *Schema) HasInterfaces() bool {
 	return slices.ContainsFunc(s.Shapes, func(described shape) bool { return described.Kind == "interface" })
+}
+
+// HasOptional reports whether it marks any field as optional.
+func (s *Schema) HasOptional() bool {
+	return slices.ContainsFunc(s.Shapes, func(described shape) bool {
+		return slices.ContainsFunc(described.Fields, func(f member) bool { return f.Optional })
+	})
 }

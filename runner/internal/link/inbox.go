@@ -16,6 +16,8 @@ type Event struct {
 	Step   tracelog.Step // has no move if it is a request for the status
 	origin origin
 
+	hasLostField bool // the conversion of its message has skipped an optional field
+
 	// Done is called by the loop when the step is durable, or with ErrDisabled or ErrBusy. It is
 	// nil for messages of agents that nodes run, which alone reset timers.
 	Done func(err error)

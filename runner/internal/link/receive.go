@@ -118,12 +118,13 @@ func (n *Net) drop(count int, from model.ID, why string) {
 // clients. It leaves out those of another version that this one cannot take.
 func (n *Net) readMessages(h wire.Head, messages []wire.Message) (received []Event, answers []wire.Message, err error) {
 	for _, m := range messages {
+		hasLostField := false
 		if h.Schema != nil {
-			body, fits := n.convert(m.Body, h.Schema, h.Version, h.From)
+			converted, fits := n.convert(m.Body, h.Schema, h.Version, h.From)
 			if !fits {
 				continue
 			}
-			m.Body = body
+			m.Body, hasLostField = converted.Text, converted.Skipped != nil
 		} else if _, err := n.c.Machine.Codecs.Body.Decode(m.Body); err != nil {
 			return nil, nil, errors.New("it contains a message that is not of the algorithm's type")
 		}
@@ -132,6 +133,7 @@ func (n *Net) readMessages(h wire.Head, messages []wire.Message) (received []Eve
 			continue
 		}
 		e := n.Delivery(h.From, new(m.Ref(h.From)), m.Body)
+		e.hasLostField = hasLostField
 		if int(h.From) <= len(h.Link.Births) {
 			e.origin = origin{h.Link.Births[h.From-1], h.Link.IsRestart, h.Link.Addressee}
 		}

@@ -56,6 +56,8 @@ type sealedLink struct {
 type sealedMessage struct {
 	tracelog.Ref
 	Body []byte `json:"body"`
+
+	HasLostField bool `json:"lost_field,omitempty"` // as in an Event
 }
 
 func (p sealedPeer) isEmpty() bool { return len(p.In.Waiting)+len(p.Out.Waiting) == 0 }
@@ -151,7 +153,9 @@ func (n *Net) Restore(incarnation, override int) Restored {
 		from := &n.Inbox.senders[l.to-1]
 		from.Receiver = peer.In.Receiver
 		for _, m := range peer.In.Waiting {
-			from.add(n.Delivery(l.to, &m.Ref, m.Body))
+			e := n.Delivery(l.to, &m.Ref, m.Body)
+			e.hasLostField = m.HasLostField
+			from.add(e)
 		}
 		l.restore(peer.Out)
 	}
@@ -232,7 +236,7 @@ func (b *Inbox) sealed(from model.ID) sealedSender {
 	defer b.mu.Unlock()
 	s := sealedSender{Receiver: b.senders[from-1].Receiver}
 	for _, e := range b.senders[from-1].waiting {
-		s.Waiting = append(s.Waiting, sealedMessage{*e.Step.Message.Ref, e.Step.Message.Body})
+		s.Waiting = append(s.Waiting, sealedMessage{Ref: *e.Step.Message.Ref, Body: e.Step.Message.Body, HasLostField: e.hasLostField})
 	}
 	return s
 }
@@ -247,7 +251,7 @@ func (l *link) sealed() sealedLink {
 		s.Repeated = len(p.messages)
 	}
 	for _, m := range messages {
-		s.Waiting = append(s.Waiting, sealedMessage{m.Ref(l.n.c.Self), m.Body})
+		s.Waiting = append(s.Waiting, sealedMessage{Ref: m.Ref(l.n.c.Self), Body: m.Body})
 	}
 	return s
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
@@ -57,8 +58,8 @@ func (n *Net) checkVersions() {
 
 // convert returns a message body of another version in the encoding of this one. If it has no place
 // there, convert reports that, and the caller drops and counts it.
-func (n *Net) convert(body []byte, from *canonical.Schema, version int, sender model.ID) (_ []byte, fits bool) {
-	converted, _, err := n.c.Machine.ConvertBody(from, body)
+func (n *Net) convert(body []byte, from *canonical.Schema, version int, sender model.ID) (_ machine.Converted, fits bool) {
+	converted, err := n.c.Machine.ConvertBody(from, body)
 	if err != nil {
 		n.reportMisfit(version, sender, err)
 	}
@@ -79,6 +80,10 @@ func (n *Net) reportMisfit(version int, sender model.ID, cause error) {
 
 // convertQueues converts the messages of a seal that another version has stored. It drops those that
 // this version would not take from a peer.
+//
+// A search converts a message once, for its delivery. So it has no run in which a message loses an
+// optional field, and then reaches a version that has it. That can follow if a received message has
+// lost one before this start, or if an unsent message loses one now.
 func (n *Net) convertQueues(s *queueSeal) {
 	if s.Version == 0 || s.Meaning != n.meaningOf(s.Types) {
 		return
@@ -94,9 +99,9 @@ func (n *Net) convertQueues(s *queueSeal) {
 				n.reportMisfit(s.Version, m.Agent, refusal)
 				continue
 			}
-			body, fits := n.convert(m.Body, schema, s.Version, m.Agent)
+			converted, fits := n.convert(m.Body, schema, s.Version, m.Agent)
 			if fits {
-				kept = append(kept, sealedMessage{m.Ref, body})
+				kept = append(kept, sealedMessage{Ref: m.Ref, Body: converted.Text, HasLostField: converted.Skipped != nil})
 			}
 		}
 		return kept
@@ -107,8 +112,18 @@ func (n *Net) convertQueues(s *queueSeal) {
 		n.Dropped.Add(int64(len(peer.In.Waiting) - len(received)))
 		unsent := peer.Out.with(fitting)
 		l.dropped += len(peer.Out.Waiting) - len(unsent.Waiting)
+		n.reportLostField(peer.In.Waiting, l.to, n.c.Self)
+		n.reportLostField(unsent.Waiting, n.c.Self, l.to)
 		peer.In.Waiting, peer.Out = received, unsent
 		s.Peers[l.to] = peer
+	}
+}
+
+// reportLostField reports if one of some messages between two agents has lost an optional field.
+func (n *Net) reportLostField(messages []sealedMessage, from, to model.ID) {
+	if slices.ContainsFunc(messages, func(m sealedMessage) bool { return m.HasLostField }) {
+		n.c.Reports.Add(reports.Conversions, fmt.Sprintf("a queued message from agent %d to agent %d has lost an optional field, "+
+			"and can reach a version that has it, which no search tries: check that this version can do without the field", from, to))
 	}
 }
 
