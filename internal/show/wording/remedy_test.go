@@ -25,3 +25,10 @@ func TestAStepNamesThePropertiesThatItsCommandLacks(t *testing.T) {
 		t.Errorf("the step is %q", got)
 	}
 }
+
+func TestAForecastOfAFractionClaimsNoWholeEffort(t *testing.T) {
+	got := forecast(&explorer.Remedy{Forecast: &explorer.Forecast{Effort: 1, MemoryBytes: 95_000_000}})
+	if want := "the whole proof may fit into 1 effort, and needs at least 95 MB"; got != want {
+		t.Errorf("the forecast is %q", got)
+	}
+}
