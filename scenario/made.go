@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -17,8 +18,8 @@ import (
 // made returns the case with its System. Even with an error, its subtest has a name.
 func (c Case) made() (Case, error) {
 	switch {
-	case c.Algorithm != nil && c.System.Agents != nil:
-		return c, errors.New("the case has both a System and an Algorithm: remove one of them")
+	case c.Algorithm != nil && isSet(c.System):
+		return c, errors.New("the case has both a System and an Algorithm: remove System, and set its network or faults in Change")
 	case c.Algorithm != nil:
 		sys, err := c.Algorithm.System(c.Config)
 		if err != nil {
@@ -36,20 +37,20 @@ func (c Case) made() (Case, error) {
 	return c, nil
 }
 
-// withOwnSetting returns a system whose lists and maps are copies, because cases run in parallel,
-// and an algorithm can give the same ones to all its systems.
+// withOwnSetting returns a system with copies of its starts, faults and budgets, because cases run
+// in parallel, and an algorithm can give the same ones to all its systems.
 func withOwnSetting(sys model.System) model.System {
-	budgets := map[model.Budget]int{}
+	budgets, starts := map[model.Budget]int{}, map[model.ID]string{}
 	maps.Copy(budgets, sys.Budgets)
-	sys.Budgets, sys.Starts = budgets, maps.Clone(sys.Starts)
+	maps.Copy(starts, sys.Starts)
+	sys.Budgets, sys.Starts = budgets, starts
 	for _, ids := range []*[]model.ID{&sys.Wipe, &sys.Restart, &sys.Crash, &sys.Upgrade} {
 		*ids = slices.Clone(*ids)
 	}
-	sys.Agents, sys.Properties = slices.Clone(sys.Agents), slices.Clone(sys.Properties)
 	return sys
 }
 
-func isSet(c model.Config) bool { return c.Agents != 0 || c.Params != nil }
+func isSet(field any) bool { return !reflect.ValueOf(field).IsZero() }
 
 // made returns the pair with Broken and Fixed. Even with an error, its subtest has a name.
 func (pair Twins) made() (Twins, error) {
@@ -61,7 +62,7 @@ func (pair Twins) made() (Twins, error) {
 		return pair, nil
 	}
 	pair.Name = cmp.Or(pair.Name, a.Name)
-	if pair.Broken.System.Agents != nil || pair.Fixed.System.Agents != nil {
+	if isSet(pair.Broken.System) || isSet(pair.Fixed.System) {
 		return pair, errors.New("the twins have both systems and an Algorithm: remove Broken and Fixed, or Algorithm")
 	}
 	off, on, err := pair.valuesOfFix()

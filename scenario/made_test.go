@@ -92,7 +92,7 @@ func TestMistakesBesideAnAlgorithm(t *testing.T) {
 		err  error
 		says string
 	}{
-		{ofCase(Case{Algorithm: stopping, System: upTo(2).System}), "both a System and an Algorithm"},
+		{ofCase(Case{Algorithm: stopping, System: model.System{Lossy: true}}), "both a System and an Algorithm"},
 		{ofCase(Case{System: upTo(2).System, Config: fixes(1)}), "a Config but no Algorithm"},
 		{ofCase(Case{Algorithm: stopping, Config: fixes(3)}), "must be 0 to 2, not 3"},
 		{ofTwins(Twins{Algorithm: stopping, Fix: "fixes", Broken: upTo(2)}), "both systems and an Algorithm"},

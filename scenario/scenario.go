@@ -30,10 +30,12 @@ type Case struct {
 	Algorithm *model.Algorithm
 	Config    model.Config
 
-	// Change modifies the system before its search, and can be nil. System.Budgets is a map of its own,
-	// and not nil. Smaller settings repeat what the flags of the command can change, too: the network,
-	// the starts, the faults and their budgets, TimersLast and SlowRestarts. After a change of code,
-	// such as a property, an effort lowers only budgets; so choose properties with Options.Properties.
+	// Change modifies the system before its search, and can be nil. Starts, Budgets and the lists of
+	// agents with faults are copies, and the two maps are not nil.
+	//
+	// Smaller settings repeat what the flags of the command can change, too: these fields, Network,
+	// Lossy, TimersLast and SlowRestarts. After a change of Cuts, Upgrade, Drift or any code, an effort
+	// lowers only budgets, and a note says so. So choose properties with Options.Properties.
 	Change func(sys *model.System)
 }
 

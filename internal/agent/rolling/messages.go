@@ -6,6 +6,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/agent/version"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -33,13 +34,17 @@ func (r *rollout) inFlight(body any) any {
 	return converted.Value
 }
 
-// convert returns a message in flight as the version that has not sent it gets it from a peer.
+// convert returns a message in flight in the type of the other version, or an error if that cannot
+// hold all of it. Only a node skips optional fields, and only in the messages of its peers.
 func (r *rollout) convert(body any) (any, error) {
 	converted, err := r.conversion(body)
+	if converted.Skipped != nil {
+		return nil, fmt.Errorf("it would lose the value of %s", printable.Enumerate(converted.Skipped, "and"))
+	}
 	return converted.Value, err
 }
 
-// conversion is convert, with the fields that it skips.
+// conversion returns a message in flight as the version that has not sent it gets it from a peer.
 func (r *rollout) conversion(body any) (machine.Converted, error) {
 	from, to := r.newer, r.older
 	if version.IsOld(body) {
@@ -66,7 +71,7 @@ func (n *node) Skips(state, body any) []string {
 	return n.r.skipped(body)
 }
 
-// misfit returns why the version that has not sent a message in flight cannot take it, or nil.
+// misfit returns why the version that has not sent a message in flight cannot take all of it, or nil.
 func (r *rollout) misfit(body any) error {
 	_, err := r.convert(body)
 	return err
@@ -87,8 +92,8 @@ func (n *node) arrived(s *side, m model.Message[any]) (_ model.Message[any], exi
 	case n.r.isStandIn(m.From):
 		body, exists = n.r.forOldNode(m.Body)
 	default:
-		var misfit error
-		body, misfit = n.r.convert(m.Body)
+		converted, misfit := n.r.conversion(m.Body)
+		body = converted.Value
 		if misfit != nil {
 			panic(version.Conflict(fmt.Sprintf("the %s version of %s cannot take the message %s: %v", s.release.name, n.name(), model.MessageKind(m.Body), misfit)))
 		}
@@ -112,8 +117,8 @@ func (n *node) KindOf(body any) (kind string) {
 	if old.Lacks == "" {
 		return model.MessageKind(old.Shown)
 	}
-	if newer, misfit := n.r.convert(old); misfit == nil {
-		return model.MessageKind(newer)
+	if newer, misfit := n.r.conversion(old); misfit == nil {
+		return model.MessageKind(newer.Value)
 	}
 	return kind
 }

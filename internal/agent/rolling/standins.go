@@ -8,7 +8,6 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/choice"
 	"github.com/caulk-go/caulk/internal/agent/version"
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
@@ -77,7 +76,7 @@ func (n *node) receiving(state any, m model.Message[any]) occasion {
 		return o
 	}
 	if !version.IsOld(m.Body) {
-		if n.r.misfit(m.Body) != nil || n.r.skipped(m.Body) != nil {
+		if n.r.misfit(m.Body) != nil {
 			o.newSender = m.From
 		}
 		common, gaps := n.r.inOlderType(m.Body)
@@ -223,8 +222,8 @@ func (n *node) OfCall(body any) version.Remark {
 // OfAnswer implements version.Agent.
 func (n *node) OfAnswer(body any, isAtOnce bool) version.Remark {
 	harm, why := "drops", n.r.misfit(body)
-	if skipped := n.r.skipped(body); skipped != nil {
-		harm, why = "passes on only a part of", errors.New("it skips "+printable.Enumerate(skipped, "and"))
+	if n.r.skipped(body) != nil {
+		harm = "passes on only a part of"
 	}
 	if why == nil && n.r.changesMeaning(body) {
 		harm, why = "misreads", errors.New("it applies no view")

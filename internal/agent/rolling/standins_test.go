@@ -1,6 +1,7 @@
 package rolling_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,6 +35,10 @@ type (
 	amount struct{ Amount int }
 
 	facelessLonger struct{ N, Fee int }
+
+	optionalCents struct {
+		Cents int `caulk:"optional"`
+	}
 )
 
 func (facelessLonger) HidesSender() {}
@@ -82,6 +87,7 @@ func TestAPlayerHasTheVersionOfItsNode(t *testing.T) {
 		"an old node reads its field":  {inParts(longer{N: 7}, longer{7, 1}), short, outside, "violated: it gets 7"},
 		"a view supplies a new field":  {short, inParts(longer{6, 1}, longer{6, 1}), viewing("", func(p plain) longer { return longer{p.N - 1, 1} }), "holds"},
 		"a renamed field":              {short, other, outside, `error: does not supply the field "Amount"`},
+		"a renamed optional field":     {asking(optionalCents{7}, optionalCents{7}, func(p optionalCents) int { return p.Cents }), other, outside, `error: does not supply the field "Amount"`},
 		"a renamed field, viewed":      {short, other, asAmount, "holds"},
 		"another unit":                 {short, inCents, viewing("N", func(p plain) int { return 100 * p.N }), "holds"},
 		"a renamed kind of answer":     {asking[any](hello{}, plain{}, seven), asking[any](hello{}, amount{}, seven), outside, "holds"},
@@ -132,6 +138,26 @@ func TestANodeAppliesNoViewToAnAnswer(t *testing.T) {
 	r := expect(t, rolling(t, calling(plain{}, plain{7}, 2), calling(plain{}, plain{700}, 2), inCents), "holds")
 	if len(r.Caveats) != 2 || !strings.Contains(r.Caveats[0].Text, "misreads the answer plain") {
 		t.Errorf("the caveats are %v, want one for each version", r.Caveats)
+	}
+}
+
+// No node converts the call of its own client, so the tag must not turn both calls into empty ones.
+func TestTheCallOfAStandInSkipsNoField(t *testing.T) {
+	r := expect(t, rolling(t, twoCalls(plain{7}, plain{5}), twoCalls(optionalCents{700}, optionalCents{500}), outside), "holds")
+	if !slices.ContainsFunc(r.Caveats, func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatOtherVersion }) {
+		t.Errorf("the caveats are %v", r.Caveats)
+	}
+}
+
+// twoCalls returns a node that counts its messages, and a client that sends two.
+func twoCalls[M any](first, second M) model.System {
+	node := agent[int, M]{receive: func(n int, _ model.Message[M]) (int, []model.Message[M]) { return n + 1, nil }}
+	client := agent[int, M]{fresh: func(model.ID) (int, []model.Message[M]) {
+		return 0, []model.Message[M]{{To: 1, Body: first}, {To: 1, Body: second}}
+	}}
+	return model.System{
+		Agents:     []model.Node{model.Of(node), model.Named("hook", model.Of(client))},
+		Properties: []model.Property{model.EachAgent("it is small", func(_ model.ID, n int) error { return failIf(n > 2) })},
 	}
 }
 
