@@ -64,7 +64,7 @@ func proveLowered(r *explorer.Report, reader Reader) string {
 		}
 	}
 	var fields []string
-	others := ""
+	order := "" // it precedes the command, which must end the line to be pasted
 	if found.Lowered != nil {
 		fields = append(fields, smaller.Setting(found.Lowered).String())
 	}
@@ -75,7 +75,7 @@ func proveLowered(r *explorer.Report, reader Reader) string {
 			fields = append(fields, "only "+quoted(f.Properties, "and")+" in Options.Properties")
 			open = slices.DeleteFunc(open, func(name string) bool { return !slices.Contains(f.Properties, name) })
 			if len(open) > 1 {
-				others = printable.Line(", and then likewise for " + quoted(open[1:], "and"))
+				order = printable.Line(fmt.Sprintf("for %s, and then likewise for %s, ", quoted(open[:1], "and"), quoted(open[1:], "and")))
 				open = open[:1]
 			}
 		}
@@ -87,7 +87,7 @@ func proveLowered(r *explorer.Report, reader Reader) string {
 	command := reader.explore(append(flags, "--effort", strconv.Itoa(amount), "--aim", "holds")...)
 	switch {
 	case command != "":
-		return "run " + command + others
+		return order + "run " + command
 	case reader.Reader == knob.Test:
 		return printable.Line(fmt.Sprintf("add a case with %s that wants the verdict holds", printable.Enumerate(fields, "and")))
 	case found.Lowered != nil:

@@ -20,7 +20,7 @@ func TestAStepNamesThePropertiesThatItsCommandLacks(t *testing.T) {
 		}},
 	}
 	reader := Reader{Explore: func(flags ...string) string { return strings.Join(flags, " ") }}
-	want := `run --property safe --effort 2 --aim holds, and then likewise for "live"`
+	want := `for "safe", and then likewise for "live", run --property safe --effort 2 --aim holds`
 	if got := remedy(r, reader); !strings.HasSuffix(got, want) {
 		t.Errorf("the step is %q", got)
 	}
