@@ -1,6 +1,7 @@
 package group_test
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,6 +15,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -213,8 +215,11 @@ func TestLostConnection(t *testing.T) {
 	}
 }
 
-// forward connects a client to a server, until it has sent a number of bytes.
+// forward connects a client to a server. After a number of bytes, it swallows the next message with
+// data of an exchange, and ends the connection. A break at any byte would not do: if it loses only
+// an acknowledgement, a later one makes up for that, and there is nothing to notice.
 func forward(client net.Conn, address string, limit int64) {
+	const largestControlMessage = 500
 	defer client.Close()
 	server, err := net.Dial("tcp", address)
 	if err != nil {
@@ -222,7 +227,34 @@ func forward(client net.Conn, address string, limit int64) {
 	}
 	defer server.Close()
 	go io.Copy(client, server)
-	io.CopyN(server, client, limit)
+	commands := bufio.NewReader(client)
+	for {
+		command, err := readCommand(commands)
+		isLost := limit <= 0 && len(command) > largestControlMessage
+		if err != nil || isLost {
+			return
+		}
+		if _, err := server.Write(command); err != nil {
+			return
+		}
+		limit -= int64(len(command))
+	}
+}
+
+// readCommand returns the next command of a NATS client, with its payload.
+func readCommand(r *bufio.Reader) ([]byte, error) {
+	line, err := r.ReadString('\n')
+	if err != nil || !strings.HasPrefix(line, "PUB ") {
+		return []byte(line), err
+	}
+	words := strings.Fields(line)
+	size, err := strconv.Atoi(words[len(words)-1])
+	if err != nil {
+		return nil, err
+	}
+	payload := make([]byte, size+len("\r\n"))
+	_, err = io.ReadFull(r, payload)
+	return append([]byte(line), payload...), err
 }
 
 // An error of user code in one process ends the search, and is not retried.
