@@ -34,3 +34,5 @@ func (n named) AgentType() reflect.Type    { return audit.AgentType(n.Node) }
 func (n named) IgnoredActions() string     { return audit.IgnoredActions(n.Node) }
 func (n choosing) AgentType() reflect.Type { return audit.AgentType(n.Node) }
 func (n choosing) IgnoredActions() string  { return audit.IgnoredActions(n.Node) }
+func (n named) IgnoredNotices() string     { return audit.IgnoredNotices(n.Node) }
+func (n choosing) IgnoredNotices() string  { return audit.IgnoredNotices(n.Node) }

@@ -32,7 +32,7 @@ func Choosing(create func(c Chooser) Node) Node {
 // each result is a move of its own, with its Move.Choice. On a real network, all alternatives are equally likely, and the trace
 // records the one taken.
 //
-// Only Receive and the Do of an action can choose. They can do so several times, with at most 10,000 results in all. They
+// Only Receive, Disconnected and the Do of an action can choose. They can do so several times, with at most 10,000 results in all. They
 // remain pure functions of their arguments and of what Choose returns, so the alternatives need a fixed order. An action is
 // possible if some choice enables it, and then makes only such choices. Choose panics if there is no alternative.
 //

@@ -16,12 +16,13 @@
 // # Optional methods
 //
 // An agent can have more methods. S is the type of its state, and M the type of its message bodies.
-// The interface in the last column documents each.
+// The type in the last column documents each.
 //
-//	method                                       what the agent does             interface
+//	method                                       what the agent does             type
 //	Actions() []Action[S, M]                     has timers, or acts by itself   Actor
 //	Start(S, string) (S, []Message[M])           starts with a value             Starter
 //	Accepts(S, Message[M]) bool                  lets some messages wait         Accepter
+//	Disconnected(S, Break) (S, []Message[M])     notices a broken connection     Break
 //	Halted(S) bool                               gives up                        Halter
 //	Persist(S) S                                 keeps a part on disk            Persister
 //	Restart(ID, []ID, int, S) (S, []Message[M])  restarts with that part         Persister

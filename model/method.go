@@ -12,7 +12,7 @@ func (n *node) findMethods() {
 		return // System.Check refuses it
 	}
 	found := map[string]method{}
-	for _, o := range n.types.methods() {
+	for _, o := range append(n.types.methods(), optional{name: disconnectedName, wanted: n.types.disconnected()}) {
 		if f := reflect.ValueOf(n.agent).MethodByName(o.name); f.IsValid() && f.Type() == o.wanted {
 			found[o.name] = methodOf(f)
 		}
@@ -22,6 +22,7 @@ func (n *node) findMethods() {
 	n.persist, n.restart = found["Persist"], found["Restart"]
 	n.writes, n.powerFailure = found["Writes"], found["PowerFailure"]
 	n.ask, n.answer = found["Ask"], found["Answer"]
+	n.disconnected = found[disconnectedName]
 }
 
 func methodOf(f reflect.Value) method {

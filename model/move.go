@@ -81,6 +81,10 @@ const (
 
 	RollForward // an agent restarts as the newer version
 	RollBack    // an upgraded agent restarts as the older version
+
+	// Notice tells an agent that its connection to From has broken; see Break. It is no fault: fair
+	// runs have it.
+	Notice
 )
 
 // moveKinds defines who can make each kind of move, what it does, and how it is written.
@@ -288,6 +292,16 @@ var moveKinds = [...]moveKind{
 		subject:  isUpgraded,
 		outcomes: switching{RollBack, Rollbacks, "is rolled back, forgets all"}.outcomes,
 		label:    func(m Move) string { return fmt.Sprintf("Rollback %d", m.To) },
+	},
+	Notice: {
+		name:     "connection-notice",
+		does:     "is noticed",
+		handler:  disconnectedName,
+		method:   disconnectedName,
+		message:  true,
+		subject:  getsNotices,
+		outcomes: notify,
+		label:    noticeLabel,
 	},
 }
 

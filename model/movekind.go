@@ -27,7 +27,8 @@ func ParseMoveKind(name string) (MoveKind, bool) {
 
 func (k MoveKind) String() string { return moveKinds[k].name }
 
-// OfMessage reports whether moves of this kind concern a message on the network.
+// OfMessage reports whether moves of this kind concern a message on the network or, for an agent
+// that is told of a Break, its connection.
 func (k MoveKind) OfMessage() bool { return moveKinds[k].message }
 
 // IsAction reports whether moves of this kind are actions of the agent.
@@ -86,7 +87,7 @@ func (k MoveKind) Global() bool { return moveKinds[k].global }
 func (k MoveKind) Outcomes(at Site, l Local, m Message[any]) []Outcome {
 	kind := &moveKinds[k]
 	isUnable := !kind.network && (l.Crashed || l.Down != kind.down) // a fault of the network needs no running agent
-	if kind.outcomes == nil || isUnable {
+	if kind.outcomes == nil || isUnable || !k.takes(m.Body) {
 		return nil
 	}
 	at.Agents = max(at.Agents, len(at.Population))

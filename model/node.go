@@ -3,6 +3,8 @@ package model
 import (
 	"fmt"
 	"reflect"
+
+	"github.com/caulk-go/caulk/internal/agent/connection"
 )
 
 // Node is what Of returns for System.Agents; its methods are only for caulk's engine. It is an Agent without
@@ -72,6 +74,8 @@ type Node interface {
 	entries(method string) []uintptr
 	// startSignature returns the signature of the method Start.
 	startSignature() string
+	// listens reports whether the agent has the method Disconnected; see Break.
+	listens() bool
 	// upgrade implements UpgradeOf.
 	upgrade() (Upgrade, error)
 }
@@ -122,7 +126,7 @@ type node struct {
 	// The optional methods of the agent. Those that it lacks are nil.
 	start, halted, label, present          method
 	persist, restart, writes, powerFailure method
-	ask, answer                            method
+	ask, answer, disconnected              method
 
 	actions    []NodeAction
 	countdowns []*expiry
@@ -148,11 +152,14 @@ func (n *node) Fresh(self ID, population []ID, incarnation int) Result {
 }
 
 func (n *node) Receive(state any, m Message[any]) Result {
+	if connection.IsSignal(m.Body) {
+		return n.stepped(state, resultOf(n.disconnected(state, Break{Peer: m.From})))
+	}
 	return n.stepped(state, n.receive(state, received(m)))
 }
 
 func (n *node) Accepts(state any, m Message[any]) bool {
-	return n.accepts == nil || n.accepts(state, received(m))
+	return n.accepts == nil || connection.IsSignal(m.Body) || n.accepts(state, received(m))
 }
 
 // received returns a message as a handler gets it.

@@ -271,8 +271,8 @@ func (s *System) FairnessClasses(m Move, byDefault any) (classes []FairnessClass
 		m.Kind = Deliver // the network does the same in both
 	}
 	for i, f := range s.Fairness {
-		if m.Kind == Tick || m.Kind == Recover {
-			break // time passes and agents come back, whatever else is assumed
+		if m.Kind == Tick || m.Kind == Recover || m.Kind == Notice {
+			break // time passes, agents come back and breaks are noticed, whatever else is assumed
 		}
 		if name := f.Class(m); name != "" {
 			classes = append(classes, FairnessClass{i, name, f.Strong})

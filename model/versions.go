@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/agent/version"
 )
 
@@ -92,6 +93,9 @@ func (at Site) wiped(l Local) Result {
 func (m Move) seen() Move {
 	m.Body = version.Seen(m.Body)
 	m.From = VisibleSender(m.From, m.Body)
+	if connection.IsSignal(m.Body) {
+		m.Body = Break{Peer: m.From}
+	}
 	m.Choice = ""
 	m.Action = version.SeenAction(m.Action)
 	if m.Kind != RollForward && m.Kind != RollBack {

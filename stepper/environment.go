@@ -12,10 +12,11 @@ type environment struct {
 	sys        *model.System
 	cuts       []model.Cut
 	countdowns [][]model.NodeAction // by agent
+	ends       []end
 }
 
 func newEnvironment(sys *model.System) *environment {
-	e := &environment{sys: sys, cuts: sys.AllCuts()}
+	e := &environment{sys: sys, cuts: sys.AllCuts(), ends: endsOf(sys)}
 	for _, n := range sys.Agents {
 		e.countdowns = append(e.countdowns, model.Countdowns(n))
 	}

@@ -96,7 +96,7 @@ func TestEveryKindOfMove(t *testing.T) {
 	}
 	met := map[model.MoveKind]bool{ // the tests below cover the others
 		model.Disconnect: true, model.Interrupt: true, model.InterruptAct: true, model.PowerFailure: true,
-		model.PowerInterrupt: true, model.PowerInterruptAct: true,
+		model.PowerInterrupt: true, model.PowerInterruptAct: true, model.Notice: true,
 	}
 	for _, c := range cases {
 		met[c.kind] = true

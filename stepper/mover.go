@@ -23,6 +23,8 @@ func newMover(s *Stepper, st State) (mover, error) {
 	if !s.sys.TimersLast {
 		return at, nil
 	}
+	// A notice holds back no timer, but a message behind it is as fast as any other.
+	at.busy = slices.ContainsFunc(st.network, func(m posted) bool { return st.notices[end{m.To, m.From}] })
 	for _, k := range []model.MoveKind{model.Deliver, model.Miss} {
 		arrivals, err := at.movesOf(k)
 		if err != nil {
@@ -49,7 +51,7 @@ func (s mover) movesOf(k model.MoveKind) ([]Choice, error) {
 		}
 		return all, nil
 	}
-	for _, e := range s.st.deliverable(s.sys.Network) {
+	for _, e := range append(s.st.deliverable(s.sys.Network), s.signals(s.st)...) {
 		choices, err := s.messageMoves(k, e.To, &e)
 		if err != nil {
 			return nil, err
@@ -66,6 +68,9 @@ func (s mover) movesOf(k model.MoveKind) ([]Choice, error) {
 // globalMoves is movesOf for the kinds that concern no agent.
 func (s mover) globalMoves(k model.MoveKind) (choices []Choice, err error) {
 	all := s.env.globalMoves(s.st, k, s.busy)
+	for i, c := range all {
+		all[i].Next = s.withBreaks(c.Next, c.Move)
+	}
 	if k != model.Partition {
 		return all, nil
 	}
@@ -83,8 +88,10 @@ func (s mover) globalMoves(k model.MoveKind) (choices []Choice, err error) {
 
 // agentMoves is Make for the kinds that concern an agent.
 func (s mover) agentMoves(k model.MoveKind, id model.ID, m *call.Envelope) ([]Choice, error) {
-	isCutOff := m != nil && s.env.severs(s.st, m.From, m.To)
-	if !k.Concerns(s.sys, id) || isCutOff {
+	if !k.Concerns(s.sys, id) {
+		return nil, nil
+	}
+	if m != nil && s.isBlocked(s.st, *m) {
 		return nil, nil
 	}
 	exhausted := s.env.spent(s.st, id, s.busy)
@@ -157,14 +164,17 @@ func (s mover) after(k model.MoveKind, id model.ID, m *call.Envelope, o call.Out
 	next.locals[id-1] = o.Next
 	next.originals = s.st.originals.withState(s.Stepper, id, o)
 	fate, network := k.Fate(s.sys.Network), slices.Clone(s.st.network)
-	if fate.Takes() {
+	if fate.Takes() && !s.call.IsSignal(m.Body) {
 		i := s.st.indexOf(*m)
 		network = slices.Delete(network, i, i+1)
 	} else if fate == model.Doubles {
 		network = append(network, s.st.network[s.st.indexOf(*m)])
 	}
-	network = slices.DeleteFunc(network, func(m posted) bool { return fate.Loses(o.Move, m.From, m.To) })
-	next.network = send(s.sys.Network, network, id, o)
+	next.network = slices.DeleteFunc(network, func(m posted) bool { return fate.Loses(o.Move, m.From, m.To) })
+	next.notices = s.st.notices
+	next = s.withBreaks(next, o.Move)
+	next.network = send(s.sys.Network, next.network, id, o)
+	next.network = s.loseUnconnected(next, id)
 	next.network = s.env.loseSevered(next)
 	for _, b := range o.Spends {
 		if _, limited := next.left[b]; limited {

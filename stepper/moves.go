@@ -39,7 +39,7 @@ type Choice struct {
 // Moves returns all possible moves in a fixed order: by kind, as in model.MoveKinds; moves with a
 // message by receiver, sender, label and body; other moves by agent, and actions in the agent's
 // order. Identical copies of a message are one move. On fifo and tcp, only the first message of
-// each queue has moves, and a message on a cut link has none. If an agent is halted, there are no moves.
+// each queue has moves, and a message on a cut link or behind a notice has none. If an agent is halted, there are no moves.
 func (s *Stepper) Moves(st State) ([]Choice, error) {
 	if s.halted(st) {
 		return nil, nil
@@ -66,9 +66,15 @@ func (s *Stepper) halted(st State) bool {
 // Make returns the moves of one kind and one agent, in a state without halted agents. If the kind
 // needs a message, m must be on the network, and on fifo and tcp the first of its queue; otherwise,
 // m is nil. It is faster than Moves if the next move is known.
+//
+// For a kind that needs a message, a nil m selects the moves with the agent's connections, such as
+// its notices: see model.Break.
 func (s *Stepper) Make(st State, k model.MoveKind, id model.ID, m *call.Envelope) ([]Choice, error) {
 	if m != nil {
 		return mover{Stepper: s, st: st}.messageMoves(k, id, m)
+	}
+	if k.OfMessage() {
+		return mover{Stepper: s, st: st}.signalMoves(k, id)
 	}
 	at, err := newMover(s, st)
 	if err != nil {

@@ -67,6 +67,9 @@ func (s *Stepper) originalInFlight(st State, m *call.Envelope) any {
 	if m == nil {
 		return nil
 	}
+	if s.call.IsSignal(m.Body) {
+		return s.call.Body(m.Body)
+	}
 	return s.originalBody(st.network[st.indexOf(*m)])
 }
 

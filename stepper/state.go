@@ -15,7 +15,7 @@ import (
 )
 
 // State is a system state: the local states, the messages in flight, the remaining budgets, the partitions,
-// the times of countdowns, and the state of the observer. It is immutable, and belongs to the Stepper that created it. The zero
+// the waiting notices, the times of countdowns, and the state of the observer. It is immutable, and belongs to the Stepper that created it. The zero
 // State is not a state.
 type State struct {
 	locals  []string             // encoded model.Locals; index i is agent i+1
@@ -24,6 +24,7 @@ type State struct {
 	memory  string               // the encoded state of the observer, or ""
 	cuts    []int                // the indexes of the active cuts, ascending
 	elapsed map[countdown]int    // the ticks since each running countdown was started
+	notices map[end]bool         // the ends that are yet to be told of a break
 
 	originals originals // not a part of the state
 }
@@ -46,7 +47,8 @@ func (st State) IsZero() bool { return len(st.locals) == 0 }
 // Equal reports whether two states of the same Stepper are equal.
 func (st State) Equal(other State) bool {
 	return slices.Equal(st.locals, other.locals) && slices.EqualFunc(st.network, other.network, equalPosted) &&
-		maps.Equal(st.left, other.left) && st.memory == other.memory && slices.Equal(st.cuts, other.cuts) && maps.Equal(st.elapsed, other.elapsed)
+		maps.Equal(st.left, other.left) && st.memory == other.memory && slices.Equal(st.cuts, other.cuts) &&
+		maps.Equal(st.elapsed, other.elapsed) && maps.Equal(st.notices, other.notices)
 }
 
 // Local returns the encoded state of an agent. The encodings of two agents of the same type are

@@ -44,6 +44,16 @@ func isModel(t types.Type, name string) bool {
 	return ok && named.Obj().Name() == name && named.Obj().Pkg() != nil && named.Obj().Pkg().Path() == modelPath
 }
 
+// isHandler reports whether caulk calls a method, if it is one of an agent. An agent can have a
+// method Disconnected for another purpose.
+func (c *checker) isHandler(method *ast.FuncDecl) bool {
+	if method.Name.Name != "Disconnected" {
+		return slices.Contains(handlers[:], method.Name.Name)
+	}
+	isBreak := func(f *ast.Field) bool { return isModel(c.pass.TypesInfo.TypeOf(f.Type), "Break") }
+	return slices.ContainsFunc(method.Type.Params.List, isBreak)
+}
+
 // roots returns the functions that caulk calls, in source order.
 func (c *checker) roots() []function {
 	var roots []function
@@ -51,7 +61,7 @@ func (c *checker) roots() []function {
 		for n := range ast.Preorder(file) {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
-				if n.Recv.NumFields() == 0 || n.Body == nil || !slices.Contains(handlers[:], n.Name.Name) {
+				if n.Recv.NumFields() == 0 || n.Body == nil || !c.isHandler(n) {
 					continue
 				}
 				if agent := c.agentName(c.pass.TypesInfo.TypeOf(n.Recv.List[0].Type)); agent != "" {

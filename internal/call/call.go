@@ -128,6 +128,12 @@ func New(sys *model.System, limit time.Duration) (*Caller, error) {
 		}
 		caller.nodes = append(caller.nodes, n)
 	}
+	if HasNotices(sys) {
+		caller.signals, err = signalPrefix(c.Body)
+		if err != nil {
+			return nil, fmt.Errorf("the messages: %w", err)
+		}
+	}
 	caller.Prober = NewProber(c, ids)
 	caller.orders = newOrders(sys)
 	caller.encoder = encoder{values: &caller.values, sys: sys}
@@ -208,7 +214,7 @@ func (c *Caller) unchanged(site Site, local string, l model.Local, m *Envelope, 
 	if !c.Same(site.Agent, local, l.State) {
 		return &ImpureError{Site: site, Why: "it modifies the state passed to it", Changes: diff.Fields(c.Local(site.Agent, local).State, l.State)}
 	}
-	if m != nil && !c.body.IsEncoding(m.Body, message.Body) {
+	if m != nil && !c.IsSignal(m.Body) && !c.body.IsEncoding(m.Body, message.Body) {
 		return &ImpureError{Site: site, Why: "it modifies the message passed to it", Changes: diff.Fields(c.Body(m.Body), message.Body)}
 	}
 	return nil

@@ -22,6 +22,9 @@ func (r Renamer) Local(dst []byte, id model.ID, local string, f func(model.ID) m
 
 // Body renames the body of an envelope.
 func (r Renamer) Body(dst []byte, body string, f func(model.ID) model.ID) (_ []byte, ok bool) {
+	if r.values.IsSignal(body) {
+		return append(dst, body...), true
+	}
 	return rename(dst, r.values.body, body, f)
 }
 

@@ -26,7 +26,12 @@ func (s Shifter) Local(id model.ID, local string, f func(int) int) string {
 }
 
 // Body shifts the body of an envelope.
-func (s Shifter) Body(body string, f func(int) int) string { return shift(s.values.body, body, f) }
+func (s Shifter) Body(body string, f func(int) int) string {
+	if s.values.IsSignal(body) {
+		return body
+	}
+	return shift(s.values.body, body, f)
+}
 
 // Memory shifts a state of the observer.
 func (s Shifter) Memory(memory string, f func(int) int) string {

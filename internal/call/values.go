@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
@@ -18,6 +19,7 @@ type values struct {
 
 	exact    []*canonical.ExactEncoder // by agent; can be nil
 	flatBody bool
+	signals  string // see signalPrefix; empty unless the system HasNotices
 }
 
 // downBit marks an agent that is down. It is above the incarnation, so that checkpoints of other agents remain valid.
@@ -60,7 +62,12 @@ func (c *values) Same(id model.ID, local string, state any) bool {
 }
 
 // Body decodes the body of an envelope.
-func (c *values) Body(body string) any { return c.body.MustDecode(body) }
+func (c *values) Body(body string) any {
+	if c.IsSignal(body) {
+		return connection.Signal(body[len(c.signals)])
+	}
+	return c.body.MustDecode(body)
+}
 
 // FormatMessage formats a message with its sender, as errors show it.
 func (c *values) FormatMessage(e Envelope) string {

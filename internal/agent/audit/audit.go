@@ -48,6 +48,10 @@ type Agent interface {
 
 	// IgnoredActions returns the name of an exported method with the signature of Actions if the agent has no method Actions, or "".
 	IgnoredActions() string
+
+	// IgnoredNotices says why the agent's method Disconnected is not that of model.Break, in a clause
+	// that follows the agent's name. It returns "" if the method is right, or if there is none.
+	IgnoredNotices() string
 }
 
 // AgentType returns Agent.AgentType of a model.Node, or nil if that is unknown.
@@ -62,6 +66,14 @@ func AgentType(node any) reflect.Type {
 func IgnoredActions(node any) string {
 	if a, ok := node.(Agent); ok {
 		return a.IgnoredActions()
+	}
+	return ""
+}
+
+// IgnoredNotices returns Agent.IgnoredNotices of a model.Node, or "" if that is unknown.
+func IgnoredNotices(node any) string {
+	if a, ok := node.(Agent); ok {
+		return a.IgnoredNotices()
 	}
 	return ""
 }

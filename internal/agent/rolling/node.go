@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/agent/choice"
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/agent/version"
 	"github.com/caulk-go/caulk/model"
 )
@@ -152,7 +153,7 @@ func (n *node) Start(state any, value string) model.Result {
 
 func (n *node) Accepts(state any, m model.Message[any]) bool {
 	s, own := n.open(state)
-	if !s.CanRefuse() {
+	if !s.CanRefuse() || connection.IsSignal(m.Body) {
 		return true
 	}
 	m, exists := n.arrived(s, m)
@@ -161,11 +162,32 @@ func (n *node) Accepts(state any, m model.Message[any]) bool {
 
 func (n *node) Receive(state any, m model.Message[any]) model.Result {
 	s, own := n.open(state)
+	if connection.IsSignal(m.Body) {
+		repeat := func(older model.Node, state any) model.Result {
+			if !listens(older) {
+				return model.Result{}
+			}
+			return older.Receive(state, m)
+		}
+		return n.result(s, s.Receive(own, m), occasion{state: state, repeat: repeat})
+	}
 	arrived, exists := n.arrived(s, m)
 	if !exists {
 		return model.Result{State: state}
 	}
 	return n.result(s, s.Receive(own, arrived), n.receiving(state, m))
+}
+
+// Listens implements version.Agent.
+func (n *node) Listens(isOld bool) bool {
+	if isOld {
+		return listens(n.first.Node)
+	}
+	return listens(n.newer.Node)
+}
+
+func listens(agent model.Node) bool {
+	return model.Notice.Concerns(&model.System{Agents: []model.Node{agent}, Network: model.TCP}, 1)
 }
 
 func (n *node) Halted(state any) bool {
@@ -186,7 +208,7 @@ func (n *node) Label(state any) (string, bool) {
 	return s.Label(own)
 }
 
-// AgentType and IgnoredActions implement audit.Agent.
+// AgentType, IgnoredActions and IgnoredNotices implement audit.Agent.
 func (n *node) AgentType() reflect.Type {
 	if audit.IgnoredActions(n.first.Node) != "" {
 		return audit.AgentType(n.first.Node)
@@ -196,4 +218,8 @@ func (n *node) AgentType() reflect.Type {
 
 func (n *node) IgnoredActions() string {
 	return cmp.Or(audit.IgnoredActions(n.first.Node), audit.IgnoredActions(n.newer.Node))
+}
+
+func (n *node) IgnoredNotices() string {
+	return cmp.Or(audit.IgnoredNotices(n.first.Node), audit.IgnoredNotices(n.newer.Node))
 }

@@ -5,6 +5,9 @@ package version
 type Agent interface {
 	IsStandIn() bool
 
+	// Listens reports whether the older or the newer version has the method Disconnected.
+	Listens(isOld bool) bool
+
 	// DroppedProperties returns the names of the properties that only the older system has.
 	DroppedProperties() []string
 

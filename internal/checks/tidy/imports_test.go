@@ -24,6 +24,7 @@ var inward = []string{
 	"internal/agent/refine",
 	"internal/agent/audit",
 	"internal/agent/version",
+	"internal/agent/connection",
 	"model",
 	"internal/values/heap",
 	"internal/sys/wholefile",
@@ -145,7 +146,7 @@ var inward = []string{
 // importsOnly lists the packages of caulk that a package can import, in addition to its own
 // folders.
 var importsOnly = map[string][]string{
-	"model":                     {"internal/agent/audit", "internal/values/canonical", "internal/agent/choice", "internal/agent/refine", "internal/agent/version", "internal/values/treap"},
+	"model":                     {"internal/agent/audit", "internal/values/canonical", "internal/agent/choice", "internal/agent/refine", "internal/agent/version", "internal/agent/connection", "internal/values/treap"},
 	"algos":                     {"model", "linear"},
 	"linear":                    {"model", "internal/agent/audit", "internal/values/canonical"},
 	"internal/longtest":         {},

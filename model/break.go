@@ -1,0 +1,90 @@
+package model
+
+import (
+	"fmt"
+	"reflect"
+
+	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/internal/agent/version"
+)
+
+// Break tells an agent that its connection to a peer has broken. On TCP, it is the argument of this
+// optional method, which is a handler like Receive:
+//
+//	Disconnected(s S, b Break) (S, []Message[M])
+//
+// Every other agent is a peer, even one that has never sent anything. A connection breaks by a
+// disconnect or a drop, when the peer restarts, is wiped, crashes or changes its version, and at
+// both the start and the end of a cut or of a slow restart. That loses its messages in both
+// directions.
+//
+// Each end that still runs is then told, at any later time, but before it receives a message of the
+// next connection. Every fair run tells it. Several breaks can become one notice, and an agent that
+// has restarted since is not told.
+//
+// What the agent sends to the peer before it is told is lost. So is what it sends during a cut of
+// either direction, or while the peer does not run. All else, including what Disconnected sends,
+// travels on the next connection.
+//
+// To observers, a Break is the Body of a Notice, and of each fault that concerns a connection in
+// place of one message.
+type Break struct {
+	Peer ID
+}
+
+const disconnectedName = "Disconnected"
+
+// disconnected returns the type of the method Disconnected.
+func (t agentTypes) disconnected() reflect.Type {
+	return takes(t.state, reflect.TypeFor[Break]()).returns(t.state, reflect.SliceOf(t.message))
+}
+
+func (n *node) listens() bool { return n.disconnected != nil }
+
+// getsNotices reports whether any version of an agent is told of broken connections.
+func getsNotices(s *System, id ID) bool {
+	if s.Network != TCP {
+		return false
+	}
+	if a, hasVersions := s.Node(id).Versions().(version.Agent); hasVersions {
+		return a.Listens(true) || a.Listens(false)
+	}
+	return s.Node(id).listens()
+}
+
+// IgnoredNotices implements audit.Agent. Unlike with the other optional methods, a wrong signature
+// is no error, because agents that are older than Break can have a method of this name.
+func (n *node) IgnoredNotices() string {
+	if n.agent == nil {
+		return ""
+	}
+	wanted := []optional{{name: disconnectedName, wanted: n.types.disconnected()}}
+	if err := checkMethods("has", reflect.TypeOf(n.agent), wanted); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+// takes reports whether moves of a kind can have a body.
+func (k MoveKind) takes(body any) bool {
+	signal, isSignal := body.(connection.Signal)
+	switch {
+	case !isSignal:
+		return k != Notice
+	case signal == connection.Notice:
+		return k == Notice || k == Interrupt || k == PowerInterrupt
+	case signal == connection.Held:
+		return k == Disconnect || k == Drop
+	}
+	return k == Disconnect
+}
+
+func notify(at Site, l Local, m Message[any]) []Outcome {
+	outcomes := deliver(at, l, m)
+	for i := range outcomes {
+		outcomes[i].Move.Kind = Notice
+	}
+	return outcomes
+}
+
+func noticeLabel(m Move) string { return fmt.Sprintf("Notice %d->%d", m.From, m.To) }
