@@ -47,7 +47,7 @@ func (w wavering) vary(state any, kind int, r model.Result) (_ model.Result, ena
 }
 
 func (w wavering) Receive(state any, m model.Message[any]) model.Result {
-	kind, _ := m.Body.(speech).said()
+	kind := kindOf(m.Body)
 	r, _ := w.vary(state, kind, w.Node.Receive(state, m))
 	return r
 }

@@ -130,7 +130,7 @@ func (k *kinds) eachMet(f func(a int, state, m uint32)) {
 				continue
 			}
 			agent.States[state].Received(func(m uint32, moves []local.Transition) {
-				if slices.ContainsFunc(moves, func(t local.Transition) bool { return t.Kind.Handler() != "" }) {
+				if !k.sys.IsSignal(m) && slices.ContainsFunc(moves, func(t local.Transition) bool { return t.Kind.Handler() != "" }) {
 					f(a, state, m)
 				}
 			})
@@ -154,7 +154,9 @@ func (k *kinds) possible() (pairs []KindPair) {
 				continue
 			}
 			for _, m := range agent.Messages {
-				messages[k.messages[m]] = true
+				if !k.sys.IsSignal(m) {
+					messages[k.messages[m]] = true
+				}
 			}
 			for state := range uint32(len(agent.States)) {
 				if kind, ok := k.ofState(a, state); ok {

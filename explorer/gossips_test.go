@@ -238,6 +238,10 @@ func drawGossips(seed uint64) gossips { return drawNamedGossips(seed, false) }
 
 // drawNamedGossips is drawGossips, with or without IDs in the names of actions.
 func drawNamedGossips(seed uint64, named bool) gossips {
+	return drawGossipsOf(seed, named, func(g *gossip) model.Node { return model.Of(g) })
+}
+
+func drawGossipsOf(seed uint64, named bool, nodeOf func(*gossip) model.Node) gossips {
 	r := rand.New(rand.NewPCG(seed, 11))
 	g := gossips{System: model.System{Name: "gossips", Network: model.Network(r.IntN(6) % 4), Starts: map[model.ID]string{}}, biased: r.IntN(2) == 0}
 	if r.IntN(5) < 2 {
@@ -259,7 +263,7 @@ func drawNamedGossips(seed uint64, named bool) gossips {
 		agent.named = named
 		started := r.IntN(3) > 0
 		for _, id := range class {
-			g.Agents[id-1] = model.Of(agent)
+			g.Agents[id-1] = nodeOf(agent)
 			if started {
 				g.Starts[id] = "x"
 			}

@@ -22,20 +22,24 @@ func TestRandomEnvironments(t *testing.T) {
 // Many more of these systems, each with one search breadth first.
 func TestRandomEnvironmentsBreadthFirst(t *testing.T) {
 	compareMany(t, longtest.Scale[uint64](20, 1000), func(t *testing.T, seed uint64) (whole bool) {
-		sys, depth := drawInEnvironment(1<<32+seed), never
-		o := explorer.Options{KeepGoing: true, Graph: explorer.LabelGraph, MaxStates: 50, Workers: 1}
-		r := explore(t, sys, o)
-		whole = !slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" && b.Name != "halt" })
-		if !whole {
-			depth = max(1, r.Depth-1) // the levels that are complete
-			o.MaxStates, o.Depth = 0, &depth
-			r = explore(t, sys, o)
-		}
-		compareRandomCounts(t, r, referenceTo(sys, depth), depth)
-		compareRuns(t, sys, r)
-		comparePaths(t, sys, r)
-		return whole
+		return compareBreadthFirst(t, drawInEnvironment(1<<32+seed))
 	})
+}
+
+func compareBreadthFirst(t *testing.T, sys model.System) (whole bool) {
+	depth := never
+	o := explorer.Options{KeepGoing: true, Graph: explorer.LabelGraph, MaxStates: 50, Workers: 1}
+	r := explore(t, sys, o)
+	whole = !slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" && b.Name != "halt" })
+	if !whole {
+		depth = max(1, r.Depth-1) // the levels that are complete
+		o.MaxStates, o.Depth = 0, &depth
+		r = explore(t, sys, o)
+	}
+	compareRandomCounts(t, r, referenceTo(sys, depth), depth)
+	compareRuns(t, sys, r)
+	comparePaths(t, sys, r)
+	return whole
 }
 
 // A search that is cut and resumed gives the same report.
@@ -237,6 +241,14 @@ func drawReactions(r *rand.Rand, agents int) (byState []reaction) {
 	return byState
 }
 
+func drawAlarm(r *rand.Rand, agents int) alarm {
+	a := alarm{ticks: 1 + r.IntN(3), expires: drawReactions(r, agents)}
+	for step := range 16 {
+		a.winds[step/4][step%4] = r.IntN(6)
+	}
+	return a
+}
+
 // sleeper is a durable robot whose countdowns are on disk.
 type sleeper struct{ durable }
 
@@ -250,11 +262,7 @@ func addAlarms(r *rand.Rand, sys *model.System) {
 		bot := drawRobot(r, agents, 4, 4)
 		bot.quiet = sys.Network != model.Set && slices.Contains(sys.Wipe, model.ID(i+1))
 		for range 1 + r.IntN(2) {
-			a := alarm{ticks: 1 + r.IntN(3), expires: drawReactions(r, agents)}
-			for step := range 16 {
-				a.winds[step/4][step%4] = r.IntN(6)
-			}
-			bot.alarms = append(bot.alarms, a)
+			bot.alarms = append(bot.alarms, drawAlarm(r, agents))
 		}
 		old, node := sys.Agents[i], model.Of(bot)
 		if old.Persists() {

@@ -158,8 +158,9 @@ func (r *tally) visit(w world) []moved {
 		case m.Move.Kind == model.Act:
 			r.Effects.actions.add(actionOf(r.s.Node(m.id), m.Move.Action))
 			r.Effects.acted = r.Effects.acted || len(m.Sent) > 0 || m.Timing.Started != 0 || encode(w.agents) != encode(m.next.agents)
-		case m.Move.Kind == model.Deliver && w.moves != r.depth:
-			r.Effects.delivered, r.Effects.received = true, r.Effects.received || m.Timing.Started != 0 || !unnoticed(w, m)
+		case m.isHandled() && w.moves != r.depth:
+			r.Effects.delivered = r.Effects.delivered || m.Move.Kind == model.Deliver
+			r.Effects.received = r.Effects.received || m.Timing.Started != 0 || !unnoticed(w, m)
 			r.deliveries.add(encode(w.agents[m.id-1]) + encode(*m.about))
 		}
 	}
@@ -174,7 +175,7 @@ func (r *tally) visit(w world) []moved {
 
 // unnoticed says whether a move is a delivery of which nothing remains.
 func unnoticed(w world, m moved) bool {
-	return m.Move.Kind == model.Deliver && len(m.Sent) == 0 &&
+	return m.isHandled() && len(m.Sent) == 0 &&
 		encode(w.agents) == encode(m.next.agents) && encode(w.memory) == encode(m.next.memory)
 }
 
@@ -193,7 +194,7 @@ func (r *tally) see(w world, m moved) {
 	if encode(w.agents)+encode(w.memory) != encode(m.next.agents)+encode(m.next.memory) {
 		r.ask(r.s, w, m.next, func(p model.Property) bool { return p.Kind == model.KindStep })
 	}
-	if m.Move.Kind == model.Deliver && r.s.Node(m.id).Halted(m.Next.State) {
+	if m.isHandled() && r.s.Node(m.id).Halted(m.Next.State) {
 		pair := agentLabel(r.s, m.id, w.agents[m.id-1]) + " " + model.MessageLabel(m.about.Body)
 		r.Unhandled[pair] = cmp.Or(r.Unhandled[pair], m.next.moves)
 	}

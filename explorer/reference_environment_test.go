@@ -12,8 +12,10 @@ import (
 // movesAndPostponed makes every move of a state, and separately those that have to wait for messages.
 func (w world) movesAndPostponed(s *model.System) (moves, postponed []moved) {
 	all := slices.Concat(w.agentMoves(s), w.cutMoves(s), w.ticks(s))
-	arrives := func(m moved) bool { return m.about != nil && !m.Move.Kind.Fault() && m.next.key(s) != w.key(s) }
-	if !s.TimersLast || !slices.ContainsFunc(all, arrives) {
+	arrives := func(m moved) bool {
+		return m.about != nil && !m.Move.Kind.Fault() && m.Move.Kind != model.Notice && m.next.key(s) != w.key(s)
+	}
+	if !s.TimersLast || !slices.ContainsFunc(all, arrives) && !slices.ContainsFunc(w.inFlight, w.isHeld) {
 		return all, nil
 	}
 	for _, m := range all {
@@ -34,6 +36,7 @@ func (w world) cutMoves(s *model.System) (all []moved) {
 		next.cuts, next.left = map[int]bool{}, maps.Clone(w.left)
 		maps.Copy(next.cuts, w.cuts)
 		delete(next.cuts, i)
+		next.breakAll(s, c.From, c.To)
 		if !w.cuts[i] {
 			kind, next.cuts[i] = model.Partition, true
 			next.left[model.Partitions]--

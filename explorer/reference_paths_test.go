@@ -108,7 +108,7 @@ func isUnhandled(s *model.System, starts map[model.ID]string, a explorer.Unhandl
 	}
 	last := moves[a.Moves-1]
 	before := agentLabel(s, last.id, states[a.Moves-1].agents[last.id-1])
-	if last.Move.Kind != model.Deliver || before != a.AgentState || model.MessageLabel(last.about.Body) != a.Message || !s.Node(last.id).Halted(last.Next.State) {
+	if !last.isHandled() || before != a.AgentState || model.MessageLabel(last.about.Body) != a.Message || !s.Node(last.id).Halted(last.Next.State) {
 		return fmt.Errorf("it ends with %s in %q", last.Move.Label(), before)
 	}
 	return nil

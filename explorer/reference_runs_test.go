@@ -82,6 +82,9 @@ func classesOfMove(s *model.System, m moved) (classes []string) {
 	if m.Move.Kind == model.Recover {
 		return []string{fmt.Sprint("recovery ", m.id)}
 	}
+	if m.Move.Kind == model.Notice {
+		return []string{fmt.Sprint("notice ", m.id, m.Move.From)}
+	}
 	seen := m.Move
 	seen.Choice = ""
 	if seen.Kind == model.Miss {

@@ -20,8 +20,9 @@ type world struct {
 	memory   any // the observer's
 	moves    int // from the nearest start
 
-	cuts      map[int]bool   // the active ones, by their index in AllCuts
-	deadlines map[[2]int]int // by agent and running countdown: the ticks until its nominal end, negative after that
+	cuts      map[int]bool         // the active ones, by their index in AllCuts
+	deadlines map[[2]int]int       // by agent and running countdown: the ticks until its nominal end, negative after that
+	untold    map[[2]model.ID]bool // by agent and peer
 
 	known *string // its key, once that is computed
 }
@@ -97,6 +98,7 @@ func (w world) agentMoves(s *model.System) []moved {
 				all = append(all, w.outcomes(s, kind, id, nil, w.inFlight)...)
 			default:
 				all = append(all, w.messageMoves(s, kind, id)...)
+				all = append(all, w.connectionMoves(s, kind, id)...)
 			}
 		}
 	}
@@ -113,7 +115,7 @@ func (w world) messageMoves(s *model.System, kind model.MoveKind, to model.ID) [
 		if s.Network >= model.Fifo {
 			about = encode(m.From) // the first of its queue alone
 		}
-		if m.To != to || w.isCut(s, m) || !tried.add(about) {
+		if m.To != to || w.isCut(s, m) || w.isHeld(m) || !tried.add(about) {
 			continue
 		}
 		rest := w.inFlight
@@ -159,10 +161,12 @@ func (w world) outcomes(s *model.System, kind model.MoveKind, id model.ID, about
 			continue
 		}
 		survive := slices.DeleteFunc(slices.Clone(rest), func(n model.Message[any]) bool { return lost(s.Network, o.Move, n) })
-		next := world{slices.Clone(w.agents), slices.Concat(survive, o.Sent), maps.Clone(w.left), w.memory, w.moves + 1, w.cuts, w.deadlines, new("")}
+		next := world{slices.Clone(w.agents), survive, maps.Clone(w.left), w.memory, w.moves + 1, w.cuts, w.deadlines, w.untold, new("")}
+		next.agents[id-1] = o.Next
+		next.reconnect(s, o.Move)
+		next.inFlight = slices.Concat(next.inFlight, next.connected(s, o.Sent))
 		next.wind(s, id, o.Timing)
 		next.loseOnCuts(s)
-		next.agents[id-1] = o.Next
 		for _, b := range spends {
 			next.left[b]--
 		}
@@ -193,7 +197,7 @@ func lost(n model.Network, by model.Move, m model.Message[any]) bool {
 // count once; on fifo only their order in each queue does.
 func (w world) key(s *model.System) string {
 	if *w.known == "" {
-		*w.known = encode(w.agents) + encode(w.held(s)) + encode(w.left) + encode(w.memory) + encode(w.cuts) + encode(w.deadlines)
+		*w.known = encode(w.agents) + encode(w.held(s)) + encode(w.left) + encode(w.memory) + encode(w.cuts) + encode(w.deadlines) + encode(w.untold)
 	}
 	return *w.known
 }

@@ -102,11 +102,16 @@ func withMore(sys model.System, kind model.Budget) model.System {
 }
 
 func (c *simplerClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
-	const small = 200
 	sys, _ := drawAny(seed)
 	if seed%3 == 1 {
 		sys = drawInEnvironment(seed)
 	}
+	return c.compareSystem(t, seed, sys)
+}
+
+// compareSystem tries a random prover, unless it is given one.
+func (c *simplerClaims) compareSystem(t *testing.T, seed uint64, sys model.System, prover ...effort.Kind) (isSmall bool) {
+	const small = 200
 	random := rand.New(rand.NewPCG(seed, 12))
 	if random.IntN(8) > 0 { // either prevents a proof
 		sys.Boundary = nil
@@ -128,6 +133,9 @@ func (c *simplerClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 	step := []effort.Kind{effort.SymbolicSearch, effort.OnSet, effort.Sweep}[random.IntN(3)]
 	if sys.Network.Ordered() && random.IntN(3) > 0 {
 		step = []effort.Kind{effort.Skipping, effort.InOrder}[random.IntN(2)]
+	}
+	if prover != nil {
+		step = prover[0]
 	}
 	spied, seen := s.in(sys)
 	proof, err := explorer.ProveSimpler(t.Context(), spied, random.IntN(2), step, littleWork)

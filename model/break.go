@@ -3,6 +3,7 @@ package model
 import (
 	"fmt"
 	"reflect"
+	"strings"
 
 	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/agent/version"
@@ -54,13 +55,12 @@ func getsNotices(s *System, id ID) bool {
 
 // IgnoredNotices implements audit.Agent. Unlike with the other optional methods, a wrong signature
 // is no error, because agents that are older than Break can have a method of this name.
-func (n *node) IgnoredNotices() string {
-	if n.agent == nil {
-		return ""
-	}
+func (n *node) IgnoredNotices() string { return n.ignoredNotices }
+
+func (n *node) whyNoNotices() string {
 	wanted := []optional{{name: disconnectedName, wanted: n.types.disconnected()}}
 	if err := checkMethods("has", reflect.TypeOf(n.agent), wanted); err != nil {
-		return err.Error()
+		return strings.Replace(err.Error(), "would be ignored", "is never called", 1)
 	}
 	return ""
 }

@@ -23,6 +23,7 @@ func (n *node) findMethods() {
 	n.writes, n.powerFailure = found["Writes"], found["PowerFailure"]
 	n.ask, n.answer = found["Ask"], found["Answer"]
 	n.disconnected = found[disconnectedName]
+	n.ignoredNotices = n.whyNoNotices()
 }
 
 func methodOf(f reflect.Value) method {

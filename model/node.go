@@ -128,6 +128,8 @@ type node struct {
 	persist, restart, writes, powerFailure method
 	ask, answer, disconnected              method
 
+	ignoredNotices string // see IgnoredNotices
+
 	actions    []NodeAction
 	countdowns []*expiry
 	unexpiring []reflect.StructField // countdowns of the state that have no Expiry

@@ -78,20 +78,6 @@ func (s *Stepper) isBlocked(st State, m call.Envelope) bool {
 	return s.env.severs(st, m.From, m.To) || st.notices[end{m.To, m.From}]
 }
 
-// breaks reports whether a move breaks the connection of an end.
-func (s *Stepper) breaks(m model.Move, e end) bool {
-	switch m.Kind {
-	case model.Partition, model.Heal:
-		cut := s.env.cuts[slices.IndexFunc(s.env.cuts, func(c model.Cut) bool { return c.String() == m.Action })]
-		return cut.Severs(e.agent, e.peer) || cut.Severs(e.peer, e.agent)
-	case model.Drop:
-		return model.Breaks.Loses(m, e.peer, e.agent)
-	case model.Recover:
-		return model.BreaksAll.Loses(m, e.peer, e.agent)
-	}
-	return m.Kind.Fate(model.TCP).Loses(m, e.peer, e.agent)
-}
-
 // withBreaks applies a move to the connections of the next state, which has none of its messages yet.
 func (s *Stepper) withBreaks(next State, m model.Move) State {
 	if s.env.ends == nil {
@@ -104,7 +90,7 @@ func (s *Stepper) withBreaks(next State, m model.Move) State {
 		delete(notices, end{m.To, m.From})
 	}
 	for _, e := range s.env.ends {
-		if s.breaks(m, e) && s.listens(next, e.agent) {
+		if call.Breaks(s.env.cuts, m, e.agent, e.peer) && s.listens(next, e.agent) {
 			notices[e] = true
 			next.network = slices.DeleteFunc(next.network, func(p posted) bool {
 				return e == end{p.From, p.To} || e == end{p.To, p.From}

@@ -163,8 +163,8 @@ func (o *Outcome) addClasses(to classes, c stepper.Choice) error {
 	var byDefault any
 	switch {
 	case !c.Fair:
-	case !c.Move.Kind.OfMessage():
-		byDefault = c.Move // its agent and action
+	case !c.Move.Kind.OfMessage(), c.Move.Kind == model.Notice:
+		byDefault = c.Move // its agent, and its action or peer
 	case sys.Network.Ordered():
 		byDefault = [2]model.ID{c.Move.From, c.Move.To}
 	default:

@@ -16,6 +16,20 @@ func HasNotices(sys *model.System) bool {
 	return slices.ContainsFunc(sys.Population(), func(id model.ID) bool { return model.Notice.Concerns(sys, id) })
 }
 
+// Breaks reports whether a move breaks the connection of two agents, in a system with some cuts.
+func Breaks(cuts []model.Cut, m model.Move, a, b model.ID) bool {
+	switch m.Kind {
+	case model.Partition, model.Heal:
+		cut := cuts[slices.IndexFunc(cuts, func(c model.Cut) bool { return c.String() == m.Action })]
+		return cut.Severs(a, b) || cut.Severs(b, a)
+	case model.Drop:
+		return model.Breaks.Loses(m, a, b)
+	case model.Recover:
+		return model.BreaksAll.Loses(m, a, b)
+	}
+	return m.Kind.Fate(model.TCP).Loses(m, a, b)
+}
+
 // signalPrefix returns what the encodings of all signals begin with: a whole body, and one more byte.
 // No encoding of a value continues another, so no message can look like a signal.
 func signalPrefix(body *canonical.Codec) (string, error) {
@@ -26,6 +40,21 @@ func signalPrefix(body *canonical.Codec) (string, error) {
 // Signal returns the envelope of a signal to an agent, in a system that HasNotices.
 func (c *values) Signal(peer, agent model.ID, s connection.Signal) Envelope {
 	return Envelope{From: peer, To: agent, Body: c.signals + string(rune(s))}
+}
+
+// Signals returns the envelopes of all signals that the system can have.
+func (c *Caller) Signals() (all []Envelope) {
+	for _, agent := range c.sys.Population() {
+		for _, peer := range c.sys.Population() {
+			if peer == agent || !model.Notice.Concerns(c.sys, agent) {
+				continue
+			}
+			for s := range connection.Signal(connection.Signals) {
+				all = append(all, c.Signal(peer, agent, s))
+			}
+		}
+	}
+	return all
 }
 
 // IsSignal reports whether the body of an envelope is a connection.Signal.

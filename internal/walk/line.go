@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/values/canonical"
@@ -102,6 +103,8 @@ func (w Words) StepOf(m model.Move) story.Step {
 		l.Who = "time"
 	case m.Kind.Global():
 		l.Who, l.What = "network", cutText(w.sys, m)
+	case connection.IsSignal(m.Body):
+		l.Who, l.What = nameOf(w.sys, m.To), signalText(w.sys, m)
 	case m.Kind.OfMessage():
 		l.What = strings.TrimSpace(w.textOf(messageOf(m)) + " " + l.What)
 	}
@@ -149,10 +152,11 @@ func describeUnchanged(sys *model.System, m model.Move, sends []Sent, restarts [
 		}
 	}
 	recoversSilently := m.Kind == model.Recover && len(sends) == 0
+	hasMessage := m.Kind.OfMessage() && m.Kind != model.Notice
 	switch {
 	case m.Kind.Fault() || m.Kind.Global() || m.Kind == model.Miss || recoversSilently:
 		return nil
-	case len(sends) > 0 && m.Kind.OfMessage() && sends[0].To == m.From:
+	case len(sends) > 0 && hasMessage && sends[0].To == m.From:
 		texts[0] = "answers " + texts[0]
 	case len(sends) == 1:
 		texts[0] = "sends " + texts[0] + " to " + nameOf(sys, sends[0].To)
@@ -164,7 +168,7 @@ func describeUnchanged(sys *model.System, m model.Move, sends []Sent, restarts [
 		}
 	case hidden:
 		return []string{"changes fields that are not shown"}
-	case m.Kind.OfMessage():
+	case hasMessage:
 		return []string{"is ignored"}
 	default:
 		return []string{"changes nothing"}

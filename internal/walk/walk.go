@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/audit"
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
@@ -170,7 +171,7 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 	s, m, at, number := w.stepper, choice.Move, w.end, len(w.effects)+1
 	step, labels := w.StepOf(m), trace.StepOf(s, choice)
 	step.Label, step.State = labels.Text(), labels.State
-	if m.Kind.OfMessage() {
+	if m.Kind.OfMessage() && !connection.IsSignal(m.Body) {
 		received := w.SentOf(messageOf(m))
 		messages.apply(m.Kind, received, &step, number)
 		step.Receives = received.Kind
@@ -215,6 +216,7 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 	step.Sends = slices.Compact(step.Sends)
 	messages.send(added, inOrder, number)
 	messages.cut(s.Cuts(choice.Next), number)
+	w.loseUnconnected(messages)
 	return step
 }
 

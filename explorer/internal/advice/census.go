@@ -67,7 +67,7 @@ func NewCensus(sys global.System, found search.Found, levels []int64) *Census {
 		c.split(a, states)
 	}
 	byKind := map[string][]uint32{}
-	for m := range sys.Messages {
+	for m := sys.Signals; m < len(sys.Messages); m++ {
 		kind := model.MessageKind(sys.Caller.Body(sys.Messages[m].Body))
 		byKind[kind] = append(byKind[kind], uint32(m))
 	}
@@ -243,5 +243,5 @@ func (c *Census) Messages() (all []Variety) {
 // Largest returns a clause about the largest parts of a system whose search has not ended.
 func Largest(sys global.System) string {
 	most := slices.MaxFunc((&Census{sys: sys}).Agents(), func(a, b Variety) int { return a.Values - b.Values })
-	return fmt.Sprintf("it has met %s of %s, and %s", printable.Plural(int64(most.Values), "state"), most.Name, printable.Plural(int64(len(sys.Messages)), "different message"))
+	return fmt.Sprintf("it has met %s of %s, and %s", printable.Plural(int64(most.Values), "state"), most.Name, printable.Plural(int64(len(sys.Messages)-sys.Signals), "different message"))
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // partNames contains the parts of a system state, in the order of splitParts.
-var partNames = [...]string{"agents", "messages in flight", "budgets", "cuts", "countdowns", "observer"}
+var partNames = [...]string{"agents", "messages in flight", "budgets", "cuts", "countdowns", "notices", "observer"}
 
 // partHashes contains a hash for each part of a state. A collision only lowers a count.
 type partHashes [len(partNames)]uint64
@@ -25,13 +25,15 @@ func splitParts(sys global.System, f *global.State, seed maphash.Seed) (hashes p
 	for _, copies := range f.Net {
 		messages = append(messages, copies.Message(), uint32(f.Net.Count(copies.Message())))
 	}
-	cutsAt, countdownsAt := len(sys.Budgets), len(sys.Budgets)
+	cutsAt := len(sys.Budgets)
+	countdownsAt, noticesAt := cutsAt, cutsAt
 	if sys.Env != nil {
 		countdownsAt += sys.Env.Overlap()
+		noticesAt += sys.Env.NoticesAt()
 	}
 	for i, values := range [][]uint32{
 		f.Agents, messages, components(0, cutsAt), components(cutsAt, countdownsAt),
-		components(countdownsAt, sys.ObserverAt()), components(sys.ObserverAt(), sys.QueuesAt()),
+		components(countdownsAt, noticesAt), components(noticesAt, sys.ObserverAt()), components(sys.ObserverAt(), sys.QueuesAt()),
 	} {
 		var h maphash.Hash
 		h.SetSeed(seed)

@@ -17,7 +17,7 @@ func KindsOfMoves(sys global.System, moves []global.Move) []string {
 	for _, m := range moves {
 		agent := sys.Model.NameOf(model.ID(m.Agent + 1))
 		switch {
-		case m.Message >= 0:
+		case m.Message >= sys.Signals:
 			kind, _, _ := strings.Cut(sys.Messages[m.Message].Label, " ")
 			counts[kind+" to "+agent]++
 		case m.Kind == model.Act:

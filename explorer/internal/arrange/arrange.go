@@ -17,6 +17,7 @@ package arrange
 import (
 	"maps"
 	"math/bits"
+	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/model"
@@ -102,21 +103,20 @@ func Order(s global.System, p global.Path, barriers ...int) []int {
 		if m.Fate == model.Doubles {
 			sent[m.Message] = append(sent[m.Message], i)
 		}
-		forgetSevered(s, sent, after)
+		forgetLost(s, sent, after)
 		a.agents, a.sender, a.needs = append(a.agents, m.Agent), append(a.sender, sender), append(a.needs, needs)
 		at = after
 	}
 	return a.order()
 }
 
-// forgetSevered removes the senders of the messages that the cuts of a state lose.
-func forgetSevered(s global.System, sent map[int][]int, at global.State) {
+// forgetLost removes the senders of the messages that the environment has lost.
+func forgetLost(s global.System, sent map[int][]int, at global.State) {
 	if s.Env == nil || !s.Env.Loses {
 		return
 	}
-	maps.DeleteFunc(sent, func(message int, _ []int) bool {
-		return message >= 0 && global.EnvironmentOf(s).IsSevered(at, uint32(message))
-	})
+	inFlight := s.InFlight(at)
+	maps.DeleteFunc(sent, func(message int, _ []int) bool { return !slices.Contains(inFlight, uint32(message)) })
 }
 
 // order returns the order with the lowest cost. If there are several, it prefers the original

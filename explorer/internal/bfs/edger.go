@@ -63,11 +63,14 @@ func (e *edger) list(n uint32, k store.Key, edges []edge) (_ []edge, known bool)
 		edges = append(edges, edge{set: e.fairness.SetOf(m.Message, m.Agent, &m.Transition)})
 		e.targets.Append(next)
 	})
-	isBusy := func(m store.Move) bool { return m.Arrives() && m.Leaves }
-	if !e.s.Sys.Model.TimersLast || !slices.ContainsFunc(e.moves.List, isBusy) {
+	if !e.s.Sys.Model.TimersLast {
 		return edges, known
 	}
 	e.s.UnpackFields(k, &e.state)
+	isBusy := func(m store.Move) bool { return m.Arrives() && m.Leaves }
+	if !slices.ContainsFunc(e.moves.List, isBusy) && !global.EnvironmentOf(e.s.Sys).HoldsMessages(e.state) {
+		return edges, known
+	}
 	e.postponed = global.EnvironmentOf(e.s.Sys).PostponedInto(e.postponed, e.state)
 	for i := range e.postponed {
 		m := &e.postponed[i]

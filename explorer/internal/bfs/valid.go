@@ -48,7 +48,8 @@ func (b *base) isPath(p global.Path) bool {
 	at := p.Start
 	for i := range p.Moves {
 		m := &p.Moves[i]
-		if m.Agent < 0 || m.Agent >= len(at.Agents) || m.Message != -1 && !slices.Contains(b.Sys.InFlight(at), uint32(m.Message)) {
+		lacksMessage := m.Message != -1 && !slices.Contains(b.Sys.Deliverable(nil, at), uint32(m.Message))
+		if m.Agent < 0 || m.Agent >= len(at.Agents) || lacksMessage {
 			return false
 		}
 		known := b.Sys.Agents[m.Agent].States[at.Agents[m.Agent]].Own

@@ -74,9 +74,12 @@ func (s Environment) TimersHeldBack(f State) (held []Move) {
 }
 
 // timersWait reports whether timers expire last, and one of the moves of a state is a delivery that
-// leads to another state.
+// leads to another state, or a message waits behind a notice.
 func (s Environment) timersWait(f State, moves []Move) bool {
-	return s.Model.TimersLast && slices.ContainsFunc(moves, func(m Move) bool {
+	if !s.Model.TimersLast {
+		return false
+	}
+	return s.HoldsMessages(f) || slices.ContainsFunc(moves, func(m Move) bool {
 		return m.Arrives() && (m.Next != f.Agents[m.Agent] || !s.After(f, m).Equal(f))
 	})
 }
@@ -138,18 +141,40 @@ func (s Environment) PostponedInto(buffer []Move, f State) []Move {
 	return moves
 }
 
-// apply changes the slots of a state as a move does, and removes the messages that a partition loses.
+// apply changes the slots of a state as a move does, and removes the messages that a partition or
+// a break loses.
 func (s Environment) apply(f *State, m Move) {
 	f.Extra = s.withSlots(f.Extra)
 	s.Env.Apply(s.slots(*f), m.Agent, m.Effect)
 	if m.Kind == model.Partition {
 		s.LoseSevered(f)
 	}
+	if s.Connections != nil {
+		s.Connections.Apply(s.slots(*f), f.Agents, m, func(queue int) {
+			if at := s.QueuesAt() + queue; at < len(f.Extra) {
+				f.Extra[at] = 0
+			}
+		})
+	}
+}
+
+// losesSent reports whether a message is lost as soon as the move to a state sends it.
+func (s Environment) losesSent(f State, m uint32) bool {
+	isCutOff := s.Env.Loses && s.IsSevered(f, m)
+	isUnconnected := s.Connections != nil && s.Connections.LosesSent(s.slots(f), f.Agents, m)
+	return isCutOff || isUnconnected
+}
+
+// HoldsMessages is local.Connections.HoldsMessages for a state of any system.
+func (s Environment) HoldsMessages(f State) bool {
+	return s.Connections != nil && s.Connections.HoldsMessages(s.Deliverable(nil, f))
 }
 
 // IsBarrier reports whether the environment makes a move depend on the moves of all agents, or these on it.
 func (s Environment) IsBarrier(m Move) bool {
-	return m.Kind.Global() || s.Model.TimersLast && m.Needs&s.Env.Timer != 0
+	waits := s.Model.TimersLast && m.Needs&s.Env.Timer != 0
+	breaks := s.Connections != nil && m.CanBreak()
+	return m.Kind.Global() || waits || breaks
 }
 
 // exhausted returns the budgets of which nothing is left.

@@ -27,7 +27,7 @@ type Fairness struct {
 
 // NewFairness returns the fairness classes of all moves found so far. A move without a class in
 // model.System.Fairness has a default class: each message has its own, or each queue on ordered
-// networks, each action that is Fair, the recovery of each agent, and the tick.
+// networks, each action that is Fair, each notice, the recovery of each agent, and the tick.
 func NewFairness(s System) (*Fairness, error) {
 	return call.Within(s.Caller, func(w *call.Watch) (*Fairness, error) {
 		f := &Fairness{Sets: [][]int32{nil}, numbers: map[model.FairnessClass]int32{}, sets: map[string]int32{"": 0}}
@@ -77,7 +77,12 @@ func (f *Fairness) addMessages(s System, w *call.Watch) error {
 		if s.Model.Network.Ordered() {
 			byDefault = s.Messages[m].Queue
 		}
-		classes, err := f.classes(s, w, local.MoveName{Message: m}.Move(), byDefault)
+		name := local.MoveName{Message: m}
+		if s.IsSignal(uint32(m)) { // its other moves are faults
+			name.Kind = model.Notice
+			byDefault = [2]any{model.Notice, byDefault}
+		}
+		classes, err := f.classes(s, w, name.Move(), byDefault)
 		if err != nil {
 			return err
 		}

@@ -217,13 +217,13 @@ func (s System) Make(g *State, m Move) {
 	if m.Fate >= model.Breaks {
 		s.lose(g, m)
 	}
-	for _, sent := range m.Sent {
-		if s.Env == nil || !s.Env.Loses || !EnvironmentOf(s).IsSevered(*g, sent) {
-			s.send(g, sent)
-		}
-	}
 	if s.Env != nil {
 		EnvironmentOf(s).apply(g, m)
+	}
+	for _, sent := range m.Sent {
+		if s.Env == nil || !EnvironmentOf(s).losesSent(*g, sent) {
+			s.send(g, sent)
+		}
 	}
 }
 
@@ -285,7 +285,8 @@ func (s System) Halted(f State) bool {
 }
 
 // Deliverable returns the distinct messages that can have moves: on ordered networks, the first of
-// each queue. Those that wait on a cut link have none. It reuses the memory of buffer.
+// each queue. Those that wait on a cut link have none. The signals of connections are among
+// them. It reuses the memory of buffer.
 func (s System) Deliverable(buffer []uint32, f State) []uint32 {
 	heads := slices.Grow(buffer[:0], len(f.Net)+len(s.Queues))
 	for _, c := range f.Net {
@@ -296,11 +297,14 @@ func (s System) Deliverable(buffer []uint32, f State) []uint32 {
 			heads = append(heads, s.Queues[q].Contents[content].First)
 		}
 	}
-	if len(s.Queues) > 0 {
-		slices.Sort(heads)
-	}
 	if s.Env != nil {
 		heads = slices.DeleteFunc(heads, func(m uint32) bool { return EnvironmentOf(s).IsSevered(f, m) })
+	}
+	if s.Connections != nil {
+		heads = s.Connections.WithSignals(heads, EnvironmentOf(s).slots(f), f.Agents)
+	}
+	if len(s.Queues) > 0 {
+		slices.Sort(heads)
 	}
 	return heads
 }
@@ -327,6 +331,6 @@ func (s System) InFlight(f State) []uint32 { return s.Network(f).List(nil) }
 func (s System) HasDelivery(f State) bool {
 	return slices.ContainsFunc(s.Deliverable(nil, f), func(m uint32) bool {
 		a := int(s.Receivers[m])
-		return !s.Agents[a].States[f.Agents[a]].Crashed && !s.Model.SlowRestarts && !s.Model.Agents[a].CanRefuse()
+		return !s.IsSignal(m) && !s.Agents[a].States[f.Agents[a]].Crashed && !s.Model.SlowRestarts && !s.Model.Agents[a].CanRefuse()
 	})
 }

@@ -170,8 +170,12 @@ func (t *trial) edgesAt(p *position) (edges []global.Move, err error) {
 // postponedAt returns the timers that wait for the messages of a state with some edges.
 func (t *trial) postponedAt(f *global.State, edges []global.Move) []global.Move {
 	isBusy := func(m global.Move) bool { return m.Arrives() && t.leaves(f, m) }
-	if !t.Sys.Model.TimersLast || !slices.ContainsFunc(edges, isBusy) {
+	env := global.EnvironmentOf(t.Sys)
+	if !t.Sys.Model.TimersLast {
 		return nil
 	}
-	return global.EnvironmentOf(t.Sys).Postponed(*f)
+	if !slices.ContainsFunc(edges, isBusy) && !env.HoldsMessages(*f) {
+		return nil
+	}
+	return env.Postponed(*f)
 }

@@ -101,7 +101,7 @@ func (x *mover) isBusy(f *global.State) (bool, error) {
 			return true, err
 		}
 	}
-	return false, nil
+	return global.EnvironmentOf(x.s.Sys).HoldsMessages(*f), nil
 }
 
 // isAtEnd reports whether only faults lead to other states.

@@ -22,7 +22,7 @@ func (t *Table) HasEffectiveDelivery() bool {
 func (t *Table) HasHaltingDelivery() (found bool) {
 	for a := range t.Agents {
 		states := t.Agents[a].States
-		halts := func(tr Transition) bool { return tr.Kind == model.Deliver && !tr.Fails && states[tr.Next].Halted }
+		halts := func(tr Transition) bool { return tr.IsHandled() && !tr.Fails && states[tr.Next].Halted }
 		for i := 0; i < len(states) && !found; i++ {
 			states[i].Received(func(_ uint32, moves []Transition) { found = found || slices.ContainsFunc(moves, halts) })
 		}

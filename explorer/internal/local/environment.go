@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -13,7 +14,7 @@ import (
 //
 // Its part of a system state is a vector of slots. The first ones contain the active cuts: their indexes plus 1, in
 // descending order, followed by zeros. Then each countdown has a slot: 0 if it is stopped, and otherwise 1 plus
-// the number of ticks that can still pass before it expires.
+// the number of ticks that can still pass before it expires. Those of Connections come last.
 type Environment struct {
 	Limits []int // by slot, the greatest value
 	Loses  bool  // messages on cut links are lost; otherwise they wait
@@ -21,7 +22,7 @@ type Environment struct {
 
 	cuts       []model.Cut
 	overlap    int   // the number of slots for cuts
-	first      []int // by agent, the slot of its first countdown; one more element is the number of slots
+	first      []int // by agent, the slot of its first countdown; one more element is the end of all countdowns
 	firstDue   int   // the index in Table.Conditions of an agent's first countdown
 	drift      uint32
 	timersLast bool
@@ -47,7 +48,7 @@ func (n Needs) Of(conditions []model.Budget) (some []model.Budget) {
 func newEnvironment(t *Table) *Environment {
 	sys := t.Model
 	e := &Environment{Loses: !sys.Network.Retransmits(), cuts: sys.AllCuts(), drift: uint32(sys.Drift), timersLast: sys.TimersLast}
-	if len(e.cuts) == 0 && !sys.TimersLast && !sys.HasCountdowns() {
+	if len(e.cuts) == 0 && !sys.TimersLast && !sys.HasCountdowns() && !call.HasNotices(sys) {
 		return nil
 	}
 	e.overlap = min(sys.Budgets[model.Partitions], len(e.cuts))
@@ -62,6 +63,9 @@ func newEnvironment(t *Table) *Environment {
 		most = max(most, len(countdowns))
 	}
 	e.first = append(e.first, len(e.Limits))
+	if call.HasNotices(sys) {
+		t.Connections = newConnections(t, e)
+	}
 
 	if !slices.Contains(t.Conditions, model.Timeouts) {
 		t.Conditions = append(t.Conditions, model.Timeouts)
@@ -96,6 +100,9 @@ func (e *Environment) ActiveCuts(slots []uint32) (cuts []model.Cut) {
 
 // Overlap returns the number of slots for cuts.
 func (e *Environment) Overlap() int { return e.overlap }
+
+// NoticesAt returns the first slot after those of the countdowns.
+func (e *Environment) NoticesAt() int { return e.first[len(e.first)-1] }
 
 // FirstSlot returns the slot of an agent's first countdown.
 func (e *Environment) FirstSlot(agent int) int { return e.first[agent] }
@@ -150,7 +157,7 @@ func (e *Environment) AppendMoves(moves []Move, slots []uint32, busy bool) []Mov
 			add(c.From[0], &e.partitions[i])
 		}
 	}
-	countdowns := slots[e.overlap:]
+	countdowns := slots[e.overlap:min(len(slots), e.NoticesAt())]
 	isRunning := func(left uint32) bool { return left > 0 }
 	if slices.ContainsFunc(countdowns, isRunning) && !slices.Contains(countdowns, 1) && !(busy && e.timersLast) {
 		add(1, &e.tick)
@@ -171,7 +178,7 @@ func (e *Environment) Apply(slots []uint32, agent int, effect *Effect) {
 		slices.Sort(active)
 		slices.Reverse(active)
 	case model.Tick:
-		for i := e.overlap; i < len(slots); i++ {
+		for i := e.overlap; i < e.NoticesAt(); i++ {
 			slots[i] -= min(slots[i], 1)
 		}
 	default:

@@ -34,7 +34,8 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 		if err != nil {
 			return nil, err
 		}
-		if k == model.Deliver && len(outcomes) > 0 {
+		isHandled := k == model.Deliver || k == model.Notice
+		if isHandled && len(outcomes) > 0 {
 			t.HandlerCalls++
 		}
 		if moves, err = t.appendTransitions(moves, agent, state, int(message), outcomes, found); err != nil {
@@ -248,6 +249,7 @@ func (t *Table) state(agent int, o *call.Outcome, hash uint32) (uint32, error) {
 		a.labels = append(a.labels, make([]string, n-len(a.labels))...)
 		a.labels = append(a.labels, traits.Label)
 	}
+	a.States[n].Listens = t.Caller.Listens(model.ID(agent+1), bytes)
 	t.AnyHalted = t.AnyHalted || traits.Halted
 	if t.VersionSteps != nil {
 		a.States[n].IsOld = t.Caller.IsOld(model.ID(agent+1), bytes)

@@ -182,6 +182,9 @@ func (q Call) Site(t *Table) call.Site {
 	if q.About >= 0 {
 		m := &t.Messages[q.About]
 		site.What = model.Deliver.Handler()
+		if t.IsSignal(uint32(q.About)) {
+			site.What = model.Notice.Handler()
+		}
 		site.Message = t.Caller.FormatMessage(m.Envelope)
 	}
 	return site

@@ -96,7 +96,9 @@ func (o *Observer) Observe(state uint32, tr *Transition) (uint32, error) {
 	}
 	next := o.numberOf(bytes)
 	o.next.add(state, tr.Number, next)
-	o.noticesDelivery = o.noticesDelivery || s.Kind == model.Deliver && next != state
+	if s.IsHandled() && next != state {
+		o.noticesDelivery = true
+	}
 	t.Results++
 	t.Log.addObserved(t, state, tr.Number, next)
 	return next, nil

@@ -17,6 +17,11 @@ type Start struct {
 // first, and only once.
 func (t *Table) Starts() (starts []Start, err error) {
 	err = t.Caller.Watched(func() error {
+		if t.Connections != nil {
+			if err := t.Connections.learnSignals(); err != nil {
+				return err
+			}
+		}
 		for i := range t.Model.AllStarts() {
 			s, err := t.start(i)
 			if err != nil {

@@ -15,20 +15,22 @@ import (
 // Table contains everything that a search knows about the user code. Methods that return an error
 // call user code if a result is unknown, and must not be called concurrently. The others only read.
 type Table struct {
-	Model     *model.System
-	Caller    *call.Caller
-	Agents    []Agent
-	Messages  []Message
-	Receivers []int32        // by message, the index of its receiver, which is read far more often than the rest
-	QueueOf   []int32        // by message, on ordered networks: its Queue, likewise
-	Budgets   []model.Budget // the limited budgets
-	Fixed     int            // the number of Budgets and of the slots of Env
-	Observer  *Observer      // or nil
-	Env       *Environment   // or nil
-	Queues    []Queue        // of an ordered network, in order of discovery
-	Log       *Log           // or nil
-	Orbits    Orbits         // nil without symmetry
-	Asked     *Asked
+	Model       *model.System
+	Caller      *call.Caller
+	Agents      []Agent
+	Messages    []Message
+	Receivers   []int32        // by message, the index of its receiver, which is read far more often than the rest
+	QueueOf     []int32        // by message, on ordered networks: its Queue, likewise
+	Budgets     []model.Budget // the limited budgets
+	Fixed       int            // the number of Budgets and of the slots of Env
+	Observer    *Observer      // or nil
+	Env         *Environment   // or nil
+	Connections *Connections   // nil unless an agent is told of breaks
+	Signals     int            // the number of its signals, which are the first Messages
+	Queues      []Queue        // of an ordered network, in order of discovery
+	Log         *Log           // or nil
+	Orbits      Orbits         // nil without symmetry
+	Asked       *Asked
 
 	VersionSteps map[VersionStep]bool // nil unless the system is a rolling upgrade
 
@@ -101,10 +103,14 @@ type State struct {
 	OwnKnown               bool
 	Named, Halted, Crashed bool // see call.Traits
 	IsOld                  bool // it is of the older version of a rolling upgrade
+	Listens                bool // see call.Caller.Listens
 
 	inbox *inbox // nil until the moves with a message are known
 	value any    // decoded, for properties; can be nil until it is read
 }
+
+// Runs reports whether the agent has neither crashed nor gone down.
+func (s *State) Runs() bool { return call.Runs(s.Bytes) }
 
 // inbox contains the moves of a local state with messages.
 type inbox struct {

@@ -43,6 +43,9 @@ func (e *Effect) Chooses() bool { return e.Choice != "" }
 // Arrives reports whether a message reaches its receiver: that handles it, or is down.
 func (e *Effect) Arrives() bool { return e.Kind == model.Deliver || e.Kind == model.Miss }
 
+// IsHandled reports whether the move is a delivery or a notice.
+func (e *Effect) IsHandled() bool { return e.Kind == model.Deliver || e.Kind == model.Notice }
+
 // effects contains the effects of a table, by their hashes. A collision only costs memory.
 type effects map[uint64]*Effect
 

@@ -18,7 +18,7 @@ func (t *Table) addVersionStep(agent, message int, tr Transition) {
 		return
 	}
 	step := VersionStep{Effect: tr.Effect, Agent: agent, IsOld: t.Agents[agent].States[tr.Next].IsOld}
-	if message >= 0 {
+	if message >= t.Signals {
 		step.Sender = t.Messages[message].From
 	}
 	t.VersionSteps[step] = true

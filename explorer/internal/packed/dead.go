@@ -89,7 +89,7 @@ func (x *Expander[K]) isDead(k *K, m uint32) bool {
 func (x *Expander[K]) sendsDead(k *K, tr *local.Transition) bool {
 	env := x.r.sys.Env
 	return slices.ContainsFunc(tr.Sent, func(m uint32) bool {
-		return x.isDead(k, m) && !(env != nil && env.Loses && x.isSevered(m))
+		return x.isDead(k, m) && !(env != nil && env.Loses && x.losesSent(m))
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 // surroundings contains buffers for the moves of a state in an environment.
 type surroundings struct {
 	slots, next []uint32 // of the state, and of a successor
+	agents      []uint32 // the local states, if the system has local.Connections
 	global      []local.Move
 	sent        []uint32
 	effect      local.Effect // of the current move, without the messages that a cut loses
@@ -60,31 +61,63 @@ func (x *Expander[K]) deliverInEnvironment(k *K, made *Made[K], at int) (ok bool
 	if len(s.slots) == 0 {
 		return x.deliver(k, made, at)
 	}
-	if r.sys.Env.Loses && slices.ContainsFunc(effect.Sent, x.isSevered) {
-		s.sent = slices.DeleteFunc(append(s.sent[:0], effect.Sent...), x.isSevered)
+	changesSlots := effect.Kind.Global() || effect.Timing != (model.Timing{}) || r.sys.Connections != nil
+	if changesSlots {
+		x.changeSlots(made)
+	}
+	if r.sys.Env.Loses && slices.ContainsFunc(effect.Sent, x.losesSent) {
+		s.sent = slices.DeleteFunc(append(s.sent[:0], effect.Sent...), x.losesSent)
 		s.effect = *effect
 		s.effect.Sent = s.sent
 		made.Effect = &s.effect
 	}
 	ok = x.deliver(k, made, at)
 	made.Effect = effect
-	if !ok {
-		return false
-	}
-	if !effect.Kind.Global() && effect.Timing == (model.Timing{}) {
-		return true
-	}
-	s.next = append(s.next[:0], s.slots...)
-	r.sys.Env.Apply(s.next, made.Agent, effect)
-	for i, field := range slotFields(r) {
-		stateset.Put(&made.Next, field, s.next[i])
-	}
-	if effect.Kind == model.Partition && r.sys.Env.Loses {
+	if ok && effect.Kind == model.Partition && r.sys.Env.Loses {
 		r.Codec.Unpack(&made.Next, &s.state)
 		global.EnvironmentOf(r.sys).LoseSevered(&s.state)
 		made.Next, ok = r.Codec.Pack(s.state)
 	}
 	return ok
+}
+
+// changeSlots sets the slots of a successor, and empties the queues that its breaks lose.
+func (x *Expander[K]) changeSlots(made *Made[K]) {
+	r, s := x.r, &x.around
+	s.next = append(s.next[:0], s.slots...)
+	r.sys.Env.Apply(s.next, made.Agent, made.Effect)
+	if r.sys.Connections != nil {
+		x.readAgents(&made.Next)
+		m := local.Move{Agent: made.Agent, Message: made.Message, Transition: made.Transition}
+		r.sys.Connections.Apply(s.next, s.agents, m, func(queue int) { stateset.Put(&made.Next, r.queues[queue], 0) })
+	}
+	for i, field := range slotFields(r) {
+		stateset.Put(&made.Next, field, s.next[i])
+	}
+}
+
+func (x *Expander[K]) readAgents(k *K) {
+	s := &x.around
+	s.agents = s.agents[:0]
+	for a := range x.r.agents {
+		s.agents = append(s.agents, stateset.Get(k, x.r.agents[a].Field))
+	}
+}
+
+// addSignals completes the messages that can have moves in a system with local.Connections.
+func (x *Expander[K]) addSignals(k *K) {
+	l, s, connections := &x.list, &x.around, x.r.sys.Connections
+	x.readAgents(k)
+	l.net = connections.WithSignals(l.net, s.slots, s.agents)
+	l.busy = x.r.sys.Model.TimersLast && connections.HoldsMessages(l.net)
+}
+
+// losesSent reports whether a message of the current move is lost at once, on a network that loses
+// those on cut links.
+func (x *Expander[K]) losesSent(m uint32) bool {
+	connections := x.r.sys.Connections
+	isUnconnected := connections != nil && connections.LosesSent(x.around.next, x.around.agents, m)
+	return isUnconnected || x.isSevered(m)
 }
 
 // isSevered reports whether the link of a message is cut in the current state.
@@ -93,7 +126,7 @@ func (x *Expander[K]) isSevered(m uint32) bool {
 		return false
 	}
 	e := &x.r.sys.Messages[m]
-	return x.r.sys.Env.Severs(x.around.slots, e.From, e.To)
+	return !x.r.sys.IsSignal(m) && x.r.sys.Env.Severs(x.around.slots, e.From, e.To)
 }
 
 // slotFields returns the fields of the slots.

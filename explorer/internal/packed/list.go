@@ -90,6 +90,9 @@ func (x *Expander[K]) listMoves(k *K) (ok bool) {
 func (x *Expander[K]) listReceived(k *K) (ok bool) {
 	r, l := x.r, &x.list
 	l.net = r.deliverable(k, l.net[:0])
+	if r.sys.Connections != nil {
+		x.addSignals(k)
+	}
 	if r.Codec.Sparse() && (l.sleeps || r.dead != nil) {
 		x.sortByReceiver()
 	}

@@ -92,9 +92,11 @@ func (r *run) sources() (own, faults []source) {
 					*list = append(*list, source{k, m.To, &messages[i]})
 				}
 			}
-			continue
 		}
 		for _, id := range population {
+			if k.OfMessage() && !model.Notice.Concerns(sys, id) { // it has no moves with its connections
+				continue
+			}
 			if k.Concerns(sys, id) || r.isPossibleAtAll(k) {
 				*list = append(*list, source{k, id, nil})
 			}

@@ -221,7 +221,7 @@ func hasRefusal(sys global.System, path global.Path, from int) bool {
 			receiver := sys.Receivers[message]
 			state := at.Agents[receiver]
 			moves, isKnown := sys.Known(state, message)
-			isRefused := isKnown && !slices.ContainsFunc(moves, func(tr local.Transition) bool { return tr.Arrives() })
+			isRefused := isKnown && !sys.IsSignal(message) && !slices.ContainsFunc(moves, func(tr local.Transition) bool { return tr.Arrives() })
 			if isRefused && !isTaken[message] && !sys.Agents[receiver].States[state].Crashed {
 				return true
 			}

@@ -81,6 +81,9 @@ func Lacks(s *search.Search) string {
 	if s.Sys.Model.Boundary != nil {
 		return "a boundary"
 	}
+	if s.Sys.Connections != nil {
+		return "agents with the method Disconnected"
+	}
 	for i := range s.Checker.Properties {
 		p := &s.Checker.Properties[i]
 		isCovered := false

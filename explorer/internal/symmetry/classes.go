@@ -76,7 +76,8 @@ func mismatch(a, b model.Node) string {
 func isSettingSymmetric(sys *model.System, p pair) bool {
 	a, b := model.ID(p.a+1), model.ID(p.b+1)
 	for _, k := range model.MoveKinds() {
-		if k.Fault() && k.Concerns(sys, a) != k.Concerns(sys, b) {
+		isOfSetting := k.Fault() || k == model.Notice
+		if isOfSetting && k.Concerns(sys, a) != k.Concerns(sys, b) {
 			return false
 		}
 	}

@@ -74,6 +74,12 @@ func (p *Permuter) extraImage(f *global.State, e int) []uint32 {
 			slots[from+i], slots[other+i] = slots[other+i], slots[from+i]
 		}
 	}
+	if sys.Connections != nil {
+		for _, end := range sys.Connections.Ends {
+			image := sys.Connections.EndOf(two.of(end.Agent), two.of(end.Peer))
+			extra[len(sys.Budgets)+image.Slot] = f.Component(len(sys.Budgets) + end.Slot)
+		}
+	}
 	if sys.Observer != nil {
 		extra[sys.ObserverAt()] = p.domains[p.observer()].imageOf(extra[sys.ObserverAt()], e, n)
 	}

@@ -75,7 +75,7 @@ func (r premises) canKeepDisk(id model.ID) (keeps bool) {
 		before := disk(&states[i])
 		check := func(_ uint32, moves []local.Transition) {
 			for _, tr := range moves {
-				isStep := !tr.Fails && (tr.Kind == model.Deliver || tr.Kind == model.Act)
+				isStep := !tr.Fails && (tr.IsHandled() || tr.Kind == model.Act)
 				keeps = keeps || isStep && reflect.DeepEqual(before, disk(&states[tr.Next]))
 			}
 		}

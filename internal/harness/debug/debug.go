@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/values/canonical"
@@ -42,6 +43,7 @@ func Follow(sys model.System, p trace.Path, out io.Writer) (Result, error) {
 		c.PlainForms = clone.NormalForms
 	}
 	f.stepper = stepper.With(c, &sys, call.NoLimit).AsPlainGo()
+	f.signals = c.Signals()
 	failures, err := f.follow()
 	_, isAmbiguous := errors.AsType[*stepper.AmbiguousError](err)
 	panicked, isPanic := errors.AsType[*call.PanicError](err)
@@ -65,6 +67,7 @@ type follower struct {
 	path    trace.Path
 	out     io.Writer
 	stepper *stepper.Stepper
+	signals []call.Envelope
 	next    call.Single
 	number  int // of the current move; 0 is the start
 }
@@ -134,6 +137,7 @@ func (f *follower) candidates(at stepper.State) (all []stepper.Choice) {
 		isSameQueue := sys.Network.Ordered() && a.From == b.From && a.To == b.To
 		return a == b || isSameQueue
 	})
+	next = append(next, f.signals...)
 	for _, kind := range model.MoveKinds() {
 		for _, id := range sys.Population() {
 			move := model.Move{Kind: kind, From: id, To: id}
@@ -164,6 +168,9 @@ func (f *follower) withMessages(move model.Move, envelopes []call.Envelope) (all
 			continue
 		}
 		move.From, move.Body = e.From, f.stepper.Messages([]call.Envelope{e})[0].Body
+		if move.Kind == model.Notice && move.Body != any(connection.Notice) { // its label does not name its body
+			continue
+		}
 		all = append(all, stepper.Choice{Move: move, Envelope: e, Body: canonical.Format(move.Body)})
 	}
 	return all

@@ -106,6 +106,8 @@ func Trigger(kind model.MoveKind, message, action string) string {
 	switch kind {
 	case model.Deliver:
 		return "on " + message
+	case model.Notice:
+		return "on a break"
 	case model.Act:
 		return model.Move{Kind: kind, Action: action}.Does()
 	}

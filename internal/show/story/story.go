@@ -129,7 +129,7 @@ type Message struct {
 	Copied  int      `json:"copied,omitempty"`  // the step that makes this copy of an earlier message, or 0
 	Arrives int      `json:"arrives,omitempty"` // the step that delivers it, or 0
 	Lost    int      `json:"lost,omitempty"`    // the step that loses just this message, or 0
-	Gone    int      `json:"gone,omitempty"`    // the step that loses all messages on its link, such as a cut or a restart, or 0. A cut can precede Sent
+	Gone    int      `json:"gone,omitempty"`    // the step that loses all messages on its link, such as a cut or a restart, or 0. It can precede Sent
 	Held    int      `json:"held,omitempty"`    // the step that makes the cut which still holds it back at the end, or 0
 }
 
