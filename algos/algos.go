@@ -30,6 +30,7 @@ import (
 	"github.com/caulk-go/caulk/algos/paxoslog"
 	"github.com/caulk-go/caulk/algos/queue"
 	"github.com/caulk-go/caulk/algos/raft"
+	"github.com/caulk-go/caulk/algos/resend"
 	"github.com/caulk-go/caulk/algos/rsync"
 	"github.com/caulk-go/caulk/algos/search"
 	"github.com/caulk-go/caulk/algos/stream"
@@ -64,6 +65,7 @@ func All() []model.Algorithm {
 		about(coordination, election.Algorithms()),
 		about(delivery, echo.Algorithms()),
 		about(consensus, benor.Algorithms()),
+		about(delivery, resend.Algorithms()),
 	))
 }
 

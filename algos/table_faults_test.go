@@ -19,6 +19,9 @@ func faultRows() []row {
 		{algo: "stream", setting: disconnects(3), want: holds(59)},
 		{algo: "stream-gap", setting: disconnects(1), want: violated("nothing is missed", 4)},
 		{algo: "stream-gap", setting: fifo, want: holds(10)}, // how many were written, and seen
+		{algo: "resend", want: holds(130)},
+		{algo: "resend-twice", want: violated("each command is executed once", 5)},
+		{algo: "resend-twice", setting: disconnects(0), want: holds(20)}, // how many were issued, executed and answered
 		{algo: "zab", want: holds(87_265)},
 		{algo: "zab", setting: restarts(0), want: holds(24_192)},
 		{algo: "zab", setting: restarts(2), want: holds(168_584), long: true},

@@ -28,7 +28,7 @@ func TestRandomNotices(t *testing.T) {
 		case 1:
 			efforts.compareSystem(t, seed, sys, 60)
 		case 2, 3, 4, 5:
-			proofs.compareSystem(t, seed, drawListening(seed), effort.OnSet)
+			proofs.compareSystem(t, seed, withMore(drawListening(seed), model.Restarts), effort.OnSet)
 		case 6:
 			proofs.compareSystem(t, seed, drawListening(seed))
 		case 7, 8:
@@ -157,6 +157,9 @@ func drawListening(seed uint64) model.System {
 		for _, i := range r.Perm(len(sys.Agents))[:1+r.IntN(2)] {
 			sys.Agents[i] = drawListener(r, &sys, model.ID(i+1))
 		}
+		for b, limit := range sys.Budgets {
+			sys.Budgets[b] = min(limit, 1+int(seed%4)/3)
+		}
 		if sys.Check() == nil {
 			return sys
 		}
@@ -167,7 +170,8 @@ func drawListening(seed uint64) model.System {
 func drawListener(r *rand.Rand, sys *model.System, id model.ID) model.Node {
 	agents, old := len(sys.Agents), sys.Node(id)
 	l := listener{durable: durable{drawRobot(r, agents, 4, 4)}}
-	l.quiet = slices.Contains(sys.Wipe, id) && r.IntN(2) == 0
+	l.quiet = r.IntN(2) == 0
+	l.own = l.own[:min(len(l.own), 1)]
 	for range agents {
 		l.told = append(l.told, drawReactions(r, agents))
 	}
@@ -183,3 +187,30 @@ func drawListener(r *rand.Rand, sys *model.System, id model.ID) model.Node {
 	}
 	return node
 }
+
+// Without its one fault, this system would be proved.
+func TestNoProverLeavesOutTheCauseOfANotice(t *testing.T) {
+	for _, fault := range []model.Budget{model.Disconnects, model.Drops, model.Crashes, model.Partitions} {
+		sys := withMore(model.System{Agents: []model.Node{model.Of(touchy{}), model.Of(touchy{})}, Network: model.TCP}, fault)
+		sys.Properties = []model.Property{always(func(v model.View) bool { return model.StateOf[int](v, 1) >= 0 })}
+		for _, prover := range []effort.Kind{effort.SymbolicSearch, effort.Skipping, effort.InOrder, effort.Sweep, effort.OnSet} {
+			proof, err := explorer.ProveSimpler(t.Context(), sys, 0, prover, littleWork)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if proof != nil && len(proof.Covers) > 0 {
+				t.Errorf("with %s, %s proves a broken system", fault, prover)
+			}
+		}
+	}
+}
+
+// touchy greets the others, and has a negative state after a break.
+type touchy struct{}
+
+func (touchy) Fresh(self model.ID, all []model.ID, _ int) (int, []model.Message[int]) {
+	return 0, model.ToOthers(self, all, 1)
+}
+
+func (touchy) Receive(_ int, m model.Message[int]) (int, []model.Message[int]) { return m.Body, nil }
+func (touchy) Disconnected(int, model.Break) (int, []model.Message[int])       { return -1, nil }
