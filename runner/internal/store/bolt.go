@@ -61,7 +61,7 @@ func (b *boltFile) Load() (record []byte, err error) {
 	}
 	switch {
 	case errors.Is(err, bolterrors.ErrTimeout), err == nil && b.isReplaced():
-		return nil, fmt.Errorf("%s is in use by another process: a node's folder is for one process at a time", b.name)
+		return nil, b.inUse()
 	case errors.As(err, new(syscall.Errno)): // the file itself can be sound
 		return nil, fmt.Errorf("cannot open %s: %w", b.name, wholefile.Bare(err))
 	case err != nil:
@@ -152,34 +152,13 @@ func (b *boltFile) Save(record []byte) error {
 	isFirst := !b.hasSaved
 	b.hasSaved = true
 	if b.db == nil {
-		if err := b.create(record, nil); err != nil {
-			return fmt.Errorf("cannot write %s: %w", b.name, wholefile.Bare(err))
-		}
-		_, err := b.Load()
-		return err
+		return b.create(record)
 	}
 	b.journal = journal{}
 	if isFirst {
 		return b.saveAndShrink(record)
 	}
 	return b.update(putWhole(record))
-}
-
-// saveAndShrink makes the first write of a process, which removes any stored queues. bbolt never
-// shrinks a file, so a new one replaces a file that is mostly unused. If the new one cannot be
-// written, as on a full disk, the old one stays.
-func (b *boltFile) saveAndShrink(record []byte) error {
-	info, err := os.Lstat(b.name)                    // a symbolic link is small, and so is never replaced
-	usualSize := int64(4*len(record) + journalSlack) // two journals, each with a base and patches
-	if err != nil || info.Size() <= usualSize {
-		return b.update(putWhole(record))
-	}
-	if err := b.create(record, info); err != nil {
-		return b.update(putWhole(record))
-	}
-	defer b.db.Close() // keeps the old file locked until the new one is
-	_, err = b.Load()
-	return err
 }
 
 // update makes one transaction durable.
@@ -212,33 +191,6 @@ func putIn(tx *bbolt.Tx, bucket, key, value []byte) error {
 		return err
 	}
 	return b.Put(key, value)
-}
-
-// create writes a temporary file first, so that the final file is always complete. Load makes its name durable.
-// The file gets the owner and the mode of the one that it replaces, unless that is nil.
-func (b *boltFile) create(record []byte, replaced os.FileInfo) (err error) {
-	unfinished := b.name + ".new"
-	if err := os.Remove(unfinished); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			_ = os.Remove(unfinished) // otherwise the next attempt removes it
-		}
-	}()
-	db, err := bbolt.Open(unfinished, 0o600, &bbolt.Options{Timeout: time.Second})
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(db.Update(b.withRoster(putWhole(record))), db.Close()); err != nil {
-		return err
-	}
-	if replaced != nil {
-		if err := errors.Join(copyOwner(unfinished, replaced), os.Chmod(unfinished, replaced.Mode())); err != nil {
-			return err
-		}
-	}
-	return os.Rename(unfinished, b.name)
 }
 
 // SetAside copies the File, before the node replaces its state. It returns the name of the copy,
