@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -32,9 +33,16 @@ type repeats struct {
 // source is what lines are about: a host, or this node. A hostile peer can cause a new line each
 // time, so each source has its own rate limit.
 type source struct {
-	counts     map[string]int // number of occurrences of each line
-	suppressed int            // number of suppressed lines
+	counts     map[string]*count // by line
+	suppressed int               // number of suppressed lines
 	limit      *rate.Limiter
+}
+
+// count is the number of occurrences of a line, with the origin of the first.
+type count struct {
+	times  int
+	log    *Log
+	caller uintptr
 }
 
 // A source can write maxBurst lines at once, and then one line in each linePause.
@@ -63,37 +71,50 @@ func (l *Log) With(key string, value any) *Log {
 }
 
 // Printf writes a line that needs no reaction.
-func (l *Log) Printf(format string, args ...any) { l.Logf(slog.LevelInfo, format, args...) }
+func (l *Log) Printf(format string, args ...any) {
+	l.write(caller(), slog.LevelInfo, "", fmt.Sprintf(format, args...))
+}
 
 // Warnf writes a warning. Without a level to show that, the line begins with the word.
 func (l *Log) Warnf(format string, args ...any) {
-	l.write(slog.LevelWarn, "warning: ", fmt.Sprintf(format, args...))
+	l.write(caller(), slog.LevelWarn, "warning: ", fmt.Sprintf(format, args...))
 }
 
 // Logf writes a line with a level.
 func (l *Log) Logf(level slog.Level, format string, args ...any) {
-	l.write(level, "", fmt.Sprintf(format, args...))
+	l.write(caller(), level, "", fmt.Sprintf(format, args...))
 }
 
-func (l *Log) write(level slog.Level, prefix, line string) {
+// caller returns the place that has called an exported method, which must call it directly.
+func caller() uintptr {
+	var pc [1]uintptr
+	runtime.Callers(3, pc[:])
+	return pc[0]
+}
+
+func (l *Log) write(caller uintptr, level slog.Level, prefix, line string) {
 	line = printable.Line(line)
 	if l.out != nil {
 		l.out(prefix + line)
 	}
-	l.logger.Log(context.Background(), level, line)
+	if ctx := context.Background(); l.logger.Enabled(ctx, level) {
+		_ = l.logger.Handler().Handle(ctx, slog.NewRecord(time.Now(), level, line, caller)) // as slog.Logger does
+	}
 }
 
 // PrintOnce writes a line with the level of a warning, unless it repeats an earlier one about the
 // same source.
 func (l *Log) PrintOnce(about, format string, args ...any) {
 	line := Shorten(fmt.Sprintf(format, args...), maxLine)
-	if l.allow(about, line) {
-		l.write(slog.LevelWarn, "", line)
+	from := caller()
+	isNew := l.allow(about, line, from)
+	if isNew {
+		l.write(from, slog.LevelWarn, "", line)
 	}
 }
 
 // allow counts a line, and reports whether to write it now.
-func (l *Log) allow(about, line string) bool {
+func (l *Log) allow(about, line string, caller uintptr) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if about != ThisNode && l.sources[about] == nil && len(l.sources) >= maxSources {
@@ -101,11 +122,11 @@ func (l *Log) allow(about, line string) bool {
 	}
 	s := l.sources[about]
 	if s == nil {
-		s = &source{counts: map[string]int{}, limit: rate.NewLimiter(rate.Every(linePause), maxBurst)}
+		s = &source{counts: map[string]*count{}, limit: rate.NewLimiter(rate.Every(linePause), maxBurst)}
 		l.sources[about] = s
 	}
-	if s.counts[line] > 0 {
-		s.counts[line]++
+	if s.counts[line] != nil {
+		s.counts[line].times++
 		return false
 	}
 	if !s.limit.Allow() {
@@ -115,23 +136,23 @@ func (l *Log) allow(about, line string) bool {
 	if len(s.counts) == maxCounted {
 		clear(s.counts)
 	}
-	s.counts[line] = 1
+	s.counts[line] = &count{1, l, caller}
 	return true
 }
 
-// Flush writes how often each repeated line occurred.
+// Flush writes how often each repeated line occurred, with the level and attributes of that line.
 func (l *Log) Flush() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(l.sources)) {
 		s := l.sources[name]
 		for _, line := range slices.Sorted(maps.Keys(s.counts)) {
-			if times := s.counts[line]; times > 1 {
-				l.Printf("%s (%d times in all)", line, times)
+			if c := s.counts[line]; c.times > 1 {
+				c.log.write(c.caller, slog.LevelWarn, "", fmt.Sprintf("%s (%d times in all)", line, c.times))
 			}
 		}
 		if s.suppressed > 0 {
-			l.Printf("%d more lines about %s were omitted", s.suppressed, name)
+			l.write(caller(), slog.LevelWarn, "", fmt.Sprintf("%d more lines about %s were omitted", s.suppressed, name))
 		}
 	}
 }

@@ -2,6 +2,7 @@ package nodelog
 
 import (
 	"fmt"
+	"log/slog"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -42,4 +43,25 @@ func TestNobodyMutesTheLog(t *testing.T) {
 			t.Errorf("at the end it says %s", text)
 		}
 	})
+}
+
+func TestACountHasTheOriginOfItsWarning(t *testing.T) {
+	var out strings.Builder
+	l := New(nil, slog.New(slog.NewTextHandler(&out, &slog.HandlerOptions{Level: slog.LevelWarn, AddSource: true})))
+	l.Printf("below the level")
+	for range 3 {
+		l.With("peer", 2).PrintOnce("host", "it fails")
+	}
+	l.Flush()
+	lines := strings.Split(strings.TrimSpace(out.String()), "\n")
+	if len(lines) != 2 || !strings.Contains(lines[1], "3 times in all") {
+		t.Fatalf("the log is %q", lines)
+	}
+	for _, line := range lines {
+		for _, want := range []string{"level=WARN", "peer=2", "nodelog_test.go:"} {
+			if !strings.Contains(line, want) {
+				t.Errorf("%q lacks %q", line, want)
+			}
+		}
+	}
 }

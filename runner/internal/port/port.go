@@ -214,6 +214,9 @@ func (w answerWriter) Write(b []byte) (int, error) {
 	return w.ResponseWriter.Write(b)
 }
 
+// Unwrap lets an http.ResponseController set the deadlines of the connection.
+func (w answerWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
 // Reply answers with a value as JSON.
 func Reply(w http.ResponseWriter, status int, v any) {
 	w.Header().Set("Content-Type", "application/json")

@@ -200,3 +200,15 @@ func TestLargeHeadersAreLimited(t *testing.T) {
 		}
 	})
 }
+
+func TestAHandlerCanRenewItsDeadline(t *testing.T) {
+	renewed := make(chan error, 1)
+	s := serve(t, Peers(), 1, func(w http.ResponseWriter, r *http.Request) {
+		renewed <- http.NewResponseController(w).SetWriteDeadline(time.Now().Add(time.Minute))
+		answerAtOnce(w, r)
+	})
+	s.dial("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n")
+	if err := <-renewed; err != nil {
+		t.Error(err)
+	}
+}
