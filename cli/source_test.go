@@ -68,6 +68,7 @@ func TestSARIFPlaces(t *testing.T) {
 			[]string{"--algo", "twophase", "--param", "managers=2", "--wipe", "3", "--max-wipes", "1"}, "func (r manager) Receive(",
 			[]string{"func (r manager) Actions(", "func (c coordinator) Receive(", "func (r manager) Actions(", "func (c coordinator) Receive("},
 		},
+		{[]string{"--algo", "stream-gap", "--max-disconnects", "1"}, "func (w worker) Receive(", nil},
 	} {
 		var log struct {
 			Runs []struct {
@@ -95,6 +96,11 @@ func TestSARIFPlaces(t *testing.T) {
 			t.Errorf("%v is at\n%s", tt.args, got)
 		}
 		steps := results[0].CodeFlows[0].ThreadFlows[0].Locations
+		for _, step := range steps {
+			if step.Location.Physical.Artifact.URI == "" {
+				t.Errorf("%v: step %q has no file", tt.args, step.Location.Message.Text)
+			}
+		}
 		for i, want := range tt.steps {
 			if got := written(t, steps[i].Location); !strings.Contains(got, want) {
 				t.Errorf("%v: step %q is at\n%s", tt.args, steps[i].Location.Message.Text, got)

@@ -51,10 +51,10 @@ jobs:
           export CAULK_SUMMARY="$GITHUB_STEP_SUMMARY"
           go tool caulk check -count=1 -timeout 0 -artifacts -outputdir "$PWD/out" $CLUSTERS -caulk.effort="$EFFORT" -caulk.seed="$SEED"
       - name: Write the index
-        if: failure()
+        if: failure() || cancelled() # a job that reaches its limit is cancelled
         run: go tool caulk show out
       - uses: actions/upload-artifact@v7
-        if: failure()
+        if: failure() || cancelled()
         with:
           name: caulk-paths
           path: out

@@ -96,14 +96,24 @@ func (run *sarifRun) add(rule, description, level, text string, path []trace.Ste
 }
 
 // flow returns the locations of a path, and the position of its result: the last handler, or the last call of a
-// service.
+// service. GitHub rejects a log in which a step has no file, so a step that runs no code, such as a
+// crash, stays at the position of the step before it, or else at that of the result.
 func (s *sourceMap) flow(path []trace.Step) (flow []object, last position) {
-	add := func(at position, text string) {
+	var positions []position
+	var texts []string
+	last = subjectOf(s.sys).locate(s, path, func(at position, text string) {
+		positions = append(positions, at)
+		texts = append(texts, text)
+	})
+	at := last
+	for i, text := range texts {
+		if positions[i].line > 0 {
+			at = positions[i]
+		}
 		location := at.sarif()
-		location["message"] = sarifText(strings.TrimSpace(fmt.Sprintf("%d  %s", len(flow)+1, text)))
+		location["message"] = sarifText(strings.TrimSpace(fmt.Sprintf("%d  %s", i+1, text)))
 		flow = append(flow, object{"location": location})
 	}
-	last = subjectOf(s.sys).locate(s, path, add)
 	return flow, last
 }
 
@@ -185,7 +195,9 @@ func (s *sourceMap) lastHandler(path []trace.Step) position {
 			return at
 		}
 	}
-	return s.position([]uintptr{reflect.ValueOf(s.algorithm.Make).Pointer()})
+	// A method value has no source of its own. Then any function will do, so that the log is accepted.
+	entries := append([]uintptr{reflect.ValueOf(s.algorithm.Make).Pointer()}, model.Deliver.Entries(s.sys.Agents[0], "")...)
+	return s.position(append(entries, reflect.ValueOf(model.IDs).Pointer()))
 }
 
 // position returns the position of the first function that is not generated.
