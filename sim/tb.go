@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"testing"
 
@@ -25,7 +24,8 @@ import (
 // Without cleanups, the goroutines that wait for it end with their processes.
 //
 // TempDir makes a folder on the caller's disk or, in the setup, on all disks. The start function of
-// a node gets the same folders again after a crash, with their files.
+// a node gets the same folders again after a crash, with their files. ArtifactDir is such a folder, too,
+// with one name on all nodes. In a check of Finally, both are on the real disk.
 func (w *World) TB() testing.TB { return tb{w.world.Test(), w.world} }
 
 // assertionsHold is the property that a failure through a tb violates.
@@ -37,7 +37,7 @@ type tb struct {
 	world *world.World
 }
 
-func (t tb) Output() io.Writer               { return t.world }
+func (t tb) Output() io.Writer               { return t.world.Output() }
 func (t tb) Log(args ...any)                 { fmt.Fprintln(t.world, args...) }
 func (t tb) Logf(format string, args ...any) { fmt.Fprintf(t.world, format, args...) }
 func (t tb) Attr(key, value string)          { t.Log(key+":", value) }
@@ -75,7 +75,7 @@ func (t tb) SkipNow() {
 func (t tb) Cleanup(f func())         { t.world.AddCleanup(f) }
 func (t tb) Context() context.Context { return t.world.Context() }
 func (t tb) TempDir() string          { return t.world.TempDir() }
-func (t tb) ArtifactDir() string      { return t.TempDir() }
+func (t tb) ArtifactDir() string      { return t.world.ArtifactDir() }
 
 func (t tb) Setenv(key, value string) {
 	err := t.world.Setenv(key, value)
@@ -84,9 +84,8 @@ func (t tb) Setenv(key, value string) {
 	}
 }
 
-// Chdir needs no cleanup, because each process has its own working directory.
 func (t tb) Chdir(dir string) {
-	err := os.Chdir(dir)
+	err := t.world.Chdir(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -322,3 +322,19 @@ func TestWhatIsNotSimulatedIsRefused(t *testing.T) {
 		t.Error("a node has changed the real folder")
 	}
 }
+
+func TestANodeListensOnAllOfLoopbackButOtherNodes(t *testing.T) {
+	violates(t, only(0, 1), "no panic", func(w *sim.World) {
+		other := w.Node(func(*sim.Node) {})
+		w.Node(func(*sim.Node) {
+			if _, err := net.Dial("tcp", "127.0.1.77:80"); !errors.Is(err, syscall.ENETUNREACH) {
+				panic(err)
+			}
+			for _, ip := range []string{"127.0.1.77", "127.0.0.255", "127.9.9.9", other.IP} {
+				must(net.Listen("tcp", ip+":80"))
+				must(net.Dial("tcp", ip+":80"))
+			}
+		})
+		w.Action("wait", 1, func(*sim.Node, int) { time.Sleep(time.Second) })
+	}, "127.0.1.1 is the address of another node", "127.0.1.1:80: bind: cannot assign")
+}

@@ -203,3 +203,45 @@ func TestAGoalAfterFinallyDoesNotCount(t *testing.T) {
 	})
 	contains(t, fmt.Sprint(r.Text, err), "never reached")
 }
+
+func TestArtifactDirStaysTheSame(t *testing.T) {
+	sim.Check(t, only(0, 1), func(w *sim.World) {
+		writeAndRead := func() error {
+			if err := os.WriteFile(w.TB().ArtifactDir()+"/dump", nil, 0o600); err != nil {
+				return err
+			}
+			_, err := os.Stat(w.TB().ArtifactDir() + "/dump")
+			return err
+		}
+		w.Node(func(*sim.Node) {})
+		w.Eventually("on a simulated disk", writeAndRead)
+		w.Finally("on the real one", writeAndRead)
+	})
+}
+
+func TestChdirInFinallyIsUndone(t *testing.T) {
+	before := must(os.Getwd())
+	sim.Check(t, only(0, 1), func(w *sim.World) {
+		w.Node(func(*sim.Node) {})
+		w.Finally("a helper with files", succeeding(func() { w.TB().Chdir(w.TB().TempDir()) }))
+	})
+	if after := must(os.Getwd()); after != before {
+		t.Errorf("the test program is left in %s", after)
+	}
+}
+
+func TestOutputJoinsThePartsOfALine(t *testing.T) {
+	violates(t, only(0, 1), "no panic", alone(func(w *sim.World) {
+		fmt.Fprint(w.TB().Output(), "term ")
+		fmt.Fprint(w.TB().Output(), "7\nlast words")
+		panic("the end")
+	}), "| term 7\n", "| last words\n")
+}
+
+func TestLogEndsALineOfOutput(t *testing.T) {
+	violates(t, only(0, 1), "no panic", alone(func(w *sim.World) {
+		fmt.Fprint(w.TB().Output(), "begun")
+		w.TB().Log("a log")
+		panic("the end")
+	}), "| begun\n", "| a log\n")
+}

@@ -63,13 +63,22 @@ func (c call) newSocket(s *network.Socket, family, access int, flags uintptr) *o
 	return f
 }
 
+// isBroadcast reports whether an address is the last of its network. In that of loopback, only the
+// addresses of the nodes form a smaller one.
+func isBroadcast(ip netip.Addr) bool {
+	if ip.IsLoopback() {
+		return ip.As4() == [4]byte{127, 0, 1, 255} || ip.As4() == [4]byte{127, 255, 255, 255}
+	}
+	return ip.As4()[3] == 255
+}
+
 // address returns a sockaddr_in, or zero if it is missing.
 func (c call) address(raw []byte) netip.AddrPort {
 	if len(raw) < 8 || binary.NativeEndian.Uint16(raw) != syscall.AF_INET {
 		return noAddress
 	}
 	ip := netip.AddrFrom4([4]byte(raw[4:]))
-	if ip.IsMulticast() || ip.As4()[3] == 255 {
+	if ip.IsMulticast() || isBroadcast(ip) {
 		c.refuse("multicast or broadcast")
 	}
 	return netip.AddrPortFrom(ip, binary.BigEndian.Uint16(raw[2:]))
@@ -102,7 +111,13 @@ func bind(c call, d *descriptor) (int, syscall.Errno) {
 	if d.family == syscall.AF_UNIX {
 		return 0, c.bindUnix(d)
 	}
-	return 0, d.socket.Bind(c.address(c.Bytes(1)))
+	address := c.address(c.Bytes(1))
+	errno := d.socket.Bind(address)
+	// A number of an error cannot say why, and a refusal would end a program that tries several addresses.
+	if errno == syscall.EADDRNOTAVAIL && address.Addr().IsLoopback() {
+		c.Host.Print(c.process, []byte("sim: "+address.Addr().String()+" is the address of another node: listen on Node.IP, or on another address of 127.0.0.0/8"))
+	}
+	return 0, errno
 }
 
 func listen(c call, d *descriptor) (int, syscall.Errno) {

@@ -141,6 +141,7 @@ type Host struct {
 	bound    map[port][]*Socket // each with another address, unless they share the port
 	streams  []*Socket          // its connections
 	lastPort uint16
+	aliases  []netip.Addr // see route
 }
 
 type port struct {
@@ -148,14 +149,17 @@ type port struct {
 	isStream bool
 }
 
-// route returns the host with an address, or nil. The rest of the loopback network is the sender itself.
+// route returns the host with an address, or nil. The rest of the loopback network is the sender
+// itself. An unused address next to those of the hosts can stand for an absent peer, so it is the
+// sender only once that has bound it.
 func (h *Host) route(ip netip.Addr) *Host {
 	for _, other := range h.net.hosts {
 		if other.IP == ip || h.net.HasPrivate && other.Private == ip {
 			return other
 		}
 	}
-	if ip.IsUnspecified() || ip.IsLoopback() && !netip.PrefixFrom(h.IP, 24).Contains(ip) {
+	isOwnLoopback := ip.IsLoopback() && !netip.PrefixFrom(h.IP, 24).Contains(ip)
+	if ip.IsUnspecified() || isOwnLoopback || slices.Contains(h.aliases, ip) {
 		return h
 	}
 	return nil

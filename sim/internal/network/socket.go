@@ -53,6 +53,9 @@ func (s *Socket) changed() {
 
 // Bind gives the socket an address. Port 0 stands for a free one.
 func (s *Socket) Bind(a netip.AddrPort) (errno syscall.Errno) {
+	if a.Addr().IsLoopback() && s.host.route(a.Addr()) == nil {
+		s.host.aliases = append(s.host.aliases, a.Addr())
+	}
 	number := a.Port()
 	switch other := s.host.receiver(a, s.IsStream, 0); {
 	case s.Local.IsValid():

@@ -135,6 +135,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	w.judgeEnd()
 	w.cleanUpOutside()
 	e.noteTestUse()
+	e.endLines()
 	e.phase = isOver
 	e.system.Close()
 	e.replay.Flush()
@@ -276,6 +277,7 @@ func (e *execution) violate(node int, property, reason string, stack bubble.Stac
 	if property == "" {
 		property = "the test"
 	}
+	e.endLines()
 	e.tellWaiters()
 	e.tell(story.Event{Kind: story.Violation, Node: node, Text: property + ": " + reason}, stack)
 	e.Property, e.Reason = property, reason

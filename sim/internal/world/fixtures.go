@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/harness/bubble"
@@ -23,6 +24,9 @@ type fixtures struct {
 	folders       []string // that all disks have
 	foldersMade   int
 	foldersOfBoot map[*kernel.Process]int // those that a start function has asked for
+	realArtifacts string                  // the result of ArtifactDir in Finally
+
+	begunLines []begunLine // in the order of their beginning
 
 	outside []func() // the cleanups that need no simulation
 }
@@ -62,21 +66,68 @@ func (w *World) TempDir() string {
 	p := w.kernel.Current()
 	n := w.nodes[p.Machine]
 	w.foldersMade++
-	name, owners := fmt.Sprintf("/tempdirs/%03d", w.foldersMade), []*Node{n}
-	switch {
-	case w.phase == inSetup:
-		w.folders, owners = append(w.folders, name), w.nodes
-	case n.starter == bubble.Running():
+	name := fmt.Sprintf("/tempdirs/%03d", w.foldersMade)
+	if w.phase != inSetup && n.starter == bubble.Running() {
 		if w.foldersOfBoot == nil {
 			w.foldersOfBoot = map[*kernel.Process]int{}
 		}
 		w.foldersOfBoot[p]++
 		name = fmt.Sprintf("/tempdirs/%s-%03d", n.Name, w.foldersOfBoot[p])
 	}
+	w.addFolder(name)
+	return name
+}
+
+// ArtifactDir is like TempDir, but returns the same folder each time.
+func (w *World) ArtifactDir() string {
+	w.checkCurrent()
+	if w.phase == inFinally {
+		if w.realArtifacts == "" {
+			w.realArtifacts = w.TempDir()
+		}
+		return w.realArtifacts
+	}
+	defer bubble.Quiet(bubble.Quiet(true))
+	const name = "/tempdirs/artifacts"
+	w.addFolder(name)
+	return name
+}
+
+// addFolder adds a folder to the caller's disk or, in the setup, to all disks.
+func (w *World) addFolder(name string) {
+	owners := []*Node{w.nodes[w.kernel.Current().Machine]}
+	if w.phase == inSetup {
+		w.folders = append(w.folders, name)
+		owners = w.nodes
+	}
 	for _, owner := range owners {
 		owner.Disk.AddFolder(name)
 	}
-	return name
+}
+
+// Chdir changes the working directory until the end of the execution. A simulated process has its
+// own, but a check of Finally runs in the real one.
+func (w *World) Chdir(dir string) error {
+	if w.phase != inFinally {
+		return os.Chdir(dir)
+	}
+	before, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	after, err := filepath.Abs(dir)
+	if err != nil {
+		return err
+	}
+	if err := os.Chdir(dir); err != nil {
+		return err
+	}
+	w.outside = append(w.outside, func() {
+		if err := os.Chdir(before); err != nil {
+			panic(err) // as in package testing: later tests would run in the wrong folder
+		}
+	})
+	return w.Setenv("PWD", after)
 }
 
 // Setenv sets a variable of the environment, which all nodes share, until the end of the execution.

@@ -178,19 +178,6 @@ func (w *World) TellHistory(history func() *story.History) {
 	}
 }
 
-// Write adds to the log of the caller's node.
-func (w *World) Write(text []byte) (int, error) {
-	switch {
-	case !w.Tells || w.phase == isOver:
-	case w.phase == inFinally:
-		w.print(w.nodes[0].process, text)
-	default:
-		defer bubble.Quiet(bubble.Quiet(true))
-		w.print(w.kernel.Current(), text)
-	}
-	return len(text), nil
-}
-
 // Cover records that an abstract state is reached.
 func (w *World) Cover(state string) {
 	const most = 1000 // in one execution
