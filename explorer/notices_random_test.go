@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/harness/debug"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
@@ -179,6 +180,9 @@ func drawListener(r *rand.Rand, sys *model.System, id model.ID) model.Node {
 		l.alarms = append(l.alarms, drawAlarm(r, agents))
 	}
 	node := model.Of(l)
+	if old.CanRefuse() {
+		node = reluctant{node, func(state, body any) bool { return connection.IsSignal(body) || kindOf(body) != state.(mood).at }}
+	}
 	if old.CanInterrupt() {
 		node = writing{node, 1, r.IntN(4)}
 	}

@@ -15,7 +15,9 @@ func (w world) movesAndPostponed(s *model.System) (moves, postponed []moved) {
 	arrives := func(m moved) bool {
 		return m.about != nil && !m.Move.Kind.Fault() && m.Move.Kind != model.Notice && m.next.key(s) != w.key(s)
 	}
-	if !s.TimersLast || !slices.ContainsFunc(all, arrives) && !slices.ContainsFunc(w.inFlight, w.isHeld) {
+	willArrive := func(m model.Message[any]) bool { return w.isHeld(m) && !s.Node(m.To).CanRefuse() }
+	mustWait := s.TimersLast && (slices.ContainsFunc(all, arrives) || slices.ContainsFunc(w.inFlight, willArrive))
+	if !mustWait {
 		return all, nil
 	}
 	for _, m := range all {

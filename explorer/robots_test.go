@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"reflect"
 
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
@@ -102,6 +103,9 @@ func (unsigned) HidesSender()             {}
 
 // spelt is the body of a message as paths show it.
 func spelt(body any) string {
+	if connection.IsSignal(body) {
+		return ""
+	}
 	if _, isOfRobot := body.(speech); !isOfRobot {
 		return canonical.Format(body)
 	}

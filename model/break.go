@@ -62,6 +62,12 @@ func (n *node) whyNoNotices() string {
 	if err := checkMethods("has", reflect.TypeOf(n.agent), wanted); err != nil {
 		return strings.Replace(err.Error(), "would be ignored", "is never called", 1)
 	}
+	t := reflect.TypeOf(n.agent)
+	for i := 0; i < t.NumMethod() && !n.listens(); i++ {
+		if reflect.Zero(t).Method(i).Type() == n.types.disconnected() {
+			return fmt.Sprintf("has a method %s that takes a model.Break, but only one with the name %s is called", t.Method(i).Name, disconnectedName)
+		}
+	}
 	return ""
 }
 

@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -35,6 +36,12 @@ func (alert) Disconnected(s hearing, _ model.Break) (hearing, []model.Message[st
 type otherwiseDisconnected struct{ deaf }
 
 func (otherwiseDisconnected) Disconnected(hearing) bool { return true }
+
+type misspelt struct{ deaf }
+
+func (misspelt) Disconnect(s hearing, _ model.Break) (hearing, []model.Message[string]) {
+	return s, nil
+}
 
 // neverTold returns two equal agents, with the property that none is told of a break.
 func neverTold(agent model.Node) model.System {
@@ -79,6 +86,7 @@ func TestAMethodThatIsNeverCalledGetsANote(t *testing.T) {
 	onFifo.Network = model.Fifo
 	for want, sys := range map[string]model.System{
 		"only tcp has connections":                       onFifo,
+		"a method Disconnect that takes":                 neverTold(model.Of(misspelt{})),
 		"but not Disconnected(scenario_test.hearing, mo": neverTold(model.Of(otherwiseDisconnected{})),
 	} {
 		sys.Crash = []model.ID{2}
@@ -89,6 +97,54 @@ func TestAMethodThatIsNeverCalledGetsANote(t *testing.T) {
 		hasNote := slices.ContainsFunc(r.Notes, func(note string) bool { return strings.Contains(note, want) })
 		if r.Verdict != explorer.Holds || !hasNote || len(r.Caveats) > 0 {
 			t.Errorf("%s, with the notes %q and the caveats %v; want only the note %q", r.Verdict, r.Notes, r.Caveats, want)
+		}
+	}
+}
+
+// gapless sends two numbers to agent 1, which keeps the first that it gets.
+type gapless struct{}
+
+func (gapless) Fresh(self model.ID, _ []model.ID, _ int) (int, []model.Message[int]) {
+	if self == 1 {
+		return 0, nil
+	}
+	return 0, []model.Message[int]{{To: 1, Body: 1}, {To: 1, Body: 2}}
+}
+
+func (gapless) Receive(first int, m model.Message[int]) (int, []model.Message[int]) {
+	return cmp.Or(first, m.Body), nil
+}
+
+type idlyTold struct{ gapless }
+
+func (idlyTold) Disconnected(s int, _ model.Break) (int, []model.Message[int]) { return s, nil }
+
+func TestTheMethodAloneIsNoFix(t *testing.T) {
+	crashing := func(agent model.Node) explorer.Twin {
+		sys := neverTold(agent)
+		sys.Crash = []model.ID{2}
+		return explorer.Twin{System: sys}
+	}
+	lossy := func(agent model.Node) explorer.Twin {
+		noGap := model.EachAgent("no gap", func(_ model.ID, first int) error {
+			if first > 1 {
+				return errors.New("it has missed 1")
+			}
+			return nil
+		})
+		return explorer.Twin{System: model.System{Agents: []model.Node{agent, agent}, Network: model.TCP, Lossy: true, Properties: []model.Property{noGap}}}
+	}
+	for want, twins := range map[explorer.CaveatKind][2]explorer.Twin{
+		explorer.CaveatLostActivity: {crashing(model.Of(alert{})), crashing(model.Of(deaf{}))},
+		explorer.CaveatOtherSetting: {lossy(model.Of(gapless{})), lossy(model.Of(idlyTold{}))},
+	} {
+		r, err := explorer.ExploreTwins(t.Context(), twins[0], twins[1], explorer.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		isIt := func(c explorer.Caveat) bool { return c.Kind == want && strings.Contains(c.Text, "Disconnected") }
+		if !slices.ContainsFunc(r.Fixed.Caveats, isIt) {
+			t.Errorf("the caveats are %v, want one of the kind %s", r.Fixed.Caveats, want)
 		}
 	}
 }

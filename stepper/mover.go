@@ -23,8 +23,11 @@ func newMover(s *Stepper, st State) (mover, error) {
 	if !s.sys.TimersLast {
 		return at, nil
 	}
-	// A notice holds back no timer, but a message behind it is as fast as any other.
-	at.busy = slices.ContainsFunc(st.network, func(m posted) bool { return st.notices[end{m.To, m.From}] })
+	// A notice holds back no timer, but a message behind it is as fast as any other, unless its
+	// receiver may refuse it.
+	at.busy = slices.ContainsFunc(st.network, func(m posted) bool {
+		return st.notices[end{m.To, m.From}] && !s.sys.Node(m.To).CanRefuse()
+	})
 	for _, k := range []model.MoveKind{model.Deliver, model.Miss} {
 		arrivals, err := at.movesOf(k)
 		if err != nil {

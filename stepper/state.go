@@ -82,6 +82,9 @@ func (st State) Sender(e call.Envelope) model.ID {
 // bodyText returns the complete text of a message in flight. Messages that differ only in their constants, such as two
 // sentinel errors with the same text, look alike. Paths find a message by its text, so all but the first get their numbers.
 func (s *Stepper) bodyText(st State, e call.Envelope) string {
+	if s.call.IsSignal(e.Body) { // the label says all
+		return ""
+	}
 	text := canonical.Format(s.call.Body(e.Body))
 	if !s.call.HasConstants() || s.sys.Network.Ordered() {
 		return text

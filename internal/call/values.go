@@ -71,6 +71,9 @@ func (c *values) Body(body string) any {
 
 // FormatMessage formats a message with its sender, as errors show it.
 func (c *values) FormatMessage(e Envelope) string {
+	if c.IsSignal(e.Body) {
+		return canonical.Format(model.Break{Peer: e.From})
+	}
 	text := canonical.Format(c.Body(e.Body))
 	if e.From != 0 {
 		text += fmt.Sprintf(" from %d", e.From)

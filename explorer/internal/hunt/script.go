@@ -46,10 +46,10 @@ func (s Script) Labels() (labels []string) {
 	return labels
 }
 
-// Interrupted returns the agents whose step a fault interrupts between two writes, in ascending order.
-func (s Script) Interrupted() (agents []model.ID) {
+// AgentsWith returns the agents that have a move of one of some kinds, in ascending order.
+func (s Script) AgentsWith(kinds ...model.MoveKind) (agents []model.ID) {
 	for _, c := range s.cues {
-		if slices.Contains([]model.MoveKind{model.Interrupt, model.InterruptAct}, c.kind) {
+		if slices.Contains(kinds, c.kind) {
 			agents = append(agents, model.ID(c.agent+1))
 		}
 	}

@@ -110,9 +110,12 @@ func (c *Connections) WithSignals(heads, slots, states []uint32) []uint32 {
 }
 
 // HoldsMessages reports whether, by a result of WithSignals, a message waits behind a notice. Timers
-// that expire last wait for that message, although they wait for no notice.
+// that expire last wait for that message, although they wait for no notice. If the agent can refuse
+// messages, nothing says yet that this one can be delivered.
 func (c *Connections) HoldsMessages(heads []uint32) bool {
-	return slices.ContainsFunc(c.Ends, func(e End) bool { return slices.Contains(heads, e.signals[connection.Held]) })
+	return slices.ContainsFunc(c.Ends, func(e End) bool {
+		return slices.Contains(heads, e.signals[connection.Held]) && !c.table.Model.Agents[e.Agent].CanRefuse()
+	})
 }
 
 // CanBreak reports whether a move with this effect breaks connections.

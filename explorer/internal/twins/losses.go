@@ -76,11 +76,15 @@ func (c *check) compareActivities(t *effort.Turn, proved failure, ofProof map[se
 		}
 	}
 	texts := activitiesText(&broken, lost.activities)
-	for _, id := range proved.script.Interrupted() {
+	for _, id := range proved.script.AgentsWith(model.Interrupt, model.InterruptAct) {
 		if int(id) <= len(fixed.Agents) && !fixed.Node(id).CanInterrupt() {
 			texts = append(texts, "a crash between two writes of "+broken.NameOf(id))
 		}
 	}
+	for _, id := range toldOnlyIn(&broken, &fixed) {
+		texts = append(texts, "the method Disconnected of "+broken.NameOf(id))
+	}
+	compareBreaks(&broken, &fixed, proved, found)
 	extent := ""
 	if len(lost.activities) > 0 && !lost.isCertain {
 		extent = ", as far as the searches went"
@@ -90,6 +94,23 @@ func (c *check) compareActivities(t *effort.Turn, proved failure, ofProof map[se
 			where, printable.Enumerate(texts, "and"), extent)
 	}
 	return nil
+}
+
+// toldOnlyIn returns the agents of both systems that are told of broken connections only in the first.
+func toldOnlyIn(sys, other *model.System) []model.ID {
+	return slices.DeleteFunc(sys.Population(), func(id model.ID) bool {
+		return other.Has(id) != nil || model.Notice.Concerns(other, id) || !model.Notice.Concerns(sys, id)
+	})
+}
+
+// compareBreaks adds a caveat if the path of a failure has a fault that loses more where an agent is
+// told of it. A new method Disconnected can then remove the violation although it does nothing.
+func compareBreaks(broken, fixed *model.System, proved failure, found *comparison) {
+	told := toldOnlyIn(fixed, broken)
+	if len(told) > 0 && proved.script.AgentsWith(model.Drop, model.Partition, model.Recover) != nil {
+		cause := "only in the fixed twin does " + fixed.NameOf(told[0]) + " have the method Disconnected, so that a drop, a cut or a slow restart ends its whole connection"
+		found.addCause(verdict.OtherSetting, "", cause, "give the broken twin such a method that does nothing")
+	}
 }
 
 // whereText returns the beginning of a sentence about a setting, which is empty for the whole one.

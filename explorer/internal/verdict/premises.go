@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
@@ -51,6 +52,9 @@ func (d *Decision) assumptionsOf(sys *model.System) (assumptions []string) {
 			text = printable.Enumerate(names, "or")
 		}
 		assumptions = append(assumptions, "every partition is "+text)
+	}
+	if call.HasNotices(sys) {
+		assumptions = append(assumptions, "a connection breaks at both ends at once, and Disconnected runs before the next one delivers")
 	}
 	if sys.TimersLast {
 		assumptions = append(assumptions, "timers expire only when no message can be delivered")
@@ -117,6 +121,9 @@ func Fairness(sys *model.System) string {
 	}
 	if sys.SlowRestarts {
 		moves = append(moves, "each recovery")
+	}
+	if call.HasNotices(sys) {
+		moves = append(moves, "each notice")
 	}
 	text := "weak for " + printable.Enumerate(moves, "and")
 	if len(sys.Fairness) > 0 {

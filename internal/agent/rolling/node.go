@@ -221,5 +221,9 @@ func (n *node) IgnoredActions() string {
 }
 
 func (n *node) IgnoredNotices() string {
-	return cmp.Or(audit.IgnoredNotices(n.first.Node), audit.IgnoredNotices(n.newer.Node))
+	ofOlder, ofNewer := audit.IgnoredNotices(n.first.Node), audit.IgnoredNotices(n.newer.Node)
+	if ofNewer == "" && ofOlder != "" {
+		return "has an older version that " + ofOlder
+	}
+	return ofNewer
 }

@@ -214,6 +214,8 @@ func (s *Story) Obstacles() func(Message) string {
 	}
 	return func(m Message) string {
 		switch {
+		case m.Gone > 0 && m.Gone < m.Sent && !s.Step(m.Gone).IsGlobal():
+			return "its sender has had no connection since " + move(m.Gone)
 		case m.Gone > 0:
 			return "lost by " + move(m.Gone)
 		case m.Held > 0:
