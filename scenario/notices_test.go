@@ -138,7 +138,7 @@ func TestTheMethodAloneIsNoFix(t *testing.T) {
 		explorer.CaveatLostActivity: {crashing(model.Of(alert{})), crashing(model.Of(deaf{}))},
 		explorer.CaveatOtherSetting: {lossy(model.Of(gapless{})), lossy(model.Of(idlyTold{}))},
 	} {
-		r, err := explorer.ExploreTwins(t.Context(), twins[0], twins[1], explorer.Options{})
+		r, err := explorer.ExploreTwins(t.Context(), twins[0], twins[1], explorer.Options{Effort: 1})
 		if err != nil {
 			t.Fatal(err)
 		}
