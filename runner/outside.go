@@ -71,6 +71,22 @@ func (c *Config) players() (players []link.Player) {
 	return players
 }
 
+// logActingStandIns warns of the actions of stand-ins that have a player, which can only answer.
+func (n *Node) logActingStandIns() {
+	for _, id := range n.c.standIns() {
+		standIn := n.c.System.Node(id)
+		if n.c.Outside[standIn.Role()].play == nil || len(standIn.Actions()) == 0 {
+			continue
+		}
+		var names []string
+		for _, a := range standIn.Actions() {
+			names = append(names, a.Name)
+		}
+		n.log.Warnf("the stand-in %s has the actions %q, but its player can only answer a call: if these send a message, send it from Receive instead",
+			n.c.System.NameOf(id), names)
+	}
+}
+
 func checkOutside(c *Config) error {
 	sys := &c.System
 	for _, role := range slices.Sorted(maps.Keys(c.Outside)) {

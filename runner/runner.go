@@ -241,6 +241,7 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 		n.logName()
 		n.logAssumptions()
 		n.logConfig()
+		n.logActingStandIns()
 		start := continuity.Start{HasRecord: found, Incarnation: stored.Incarnation, Durable: positionOf(stored.Durable), Override: c.Incarnation}
 		err = n.agent.begin(stored, found, start, n.links.Restore(stored.Incarnation, c.Incarnation))
 	}

@@ -47,7 +47,7 @@ func (a *agent) checkStep(s *tracelog.Step) {
 // logAssumptions names what a search of the system assumes, and no node can provide or notice.
 func (n *Node) logAssumptions() {
 	sys := &n.c.System
-	if len(n.peers) == 0 {
+	if len(n.peers) == 0 && !n.links.HasPlayers() {
 		return
 	}
 	needsProgress := func(p model.Property) bool { return p.Kind.Liveness() || p.Kind == model.KindAtEnd }

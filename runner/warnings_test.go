@@ -120,3 +120,18 @@ func TestAStarvedFairTimerIsNamed(t *testing.T) {
 		})
 	}
 }
+
+func TestWhatAPlayerCannotProvideIsNamed(t *testing.T) {
+	sys := model.System{
+		Agents:  []model.Node{model.Of(mailer{}), model.Named("server", model.Of(sleeper{}))},
+		Network: model.Set, TimersLast: true,
+		Properties: []model.Property{model.Eventually("done", func(model.View) bool { return true })},
+	}
+	played := logOf(t, Config{System: sys, Storage: new(memory), Outside: map[string]Player{"server": Play(1, playEcho)}})
+	unplayed := logOf(t, Config{System: sys, Storage: new(memory), Outside: map[string]Player{"server": {}}})
+	for _, want := range []string{"TimersLast", "a set repeats", `the actions ["backoff"]`} {
+		if !strings.Contains(played, want) || strings.Contains(unplayed, want) {
+			t.Errorf("want %q only with a player:\n%s\nwithout one:\n%s", want, played, unplayed)
+		}
+	}
+}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -43,7 +42,7 @@ func newPeers(n *Net) *peers {
 				return n.c.Credentials.Dial(ctx, address, id)
 			}
 		}
-		p.clients[id] = &http.Client{Timeout: packetTimeout, Transport: transport}
+		p.clients[id] = &http.Client{Timeout: packetTimeout, Transport: transport, CheckRedirect: keepPacket}
 	}
 	return p
 }
@@ -88,8 +87,8 @@ func (p *peers) postPieces(ctx context.Context, to model.ID, address string, pac
 }
 
 var (
-	errRejected = errors.New("the packet is rejected")
-	errLost     = errors.New("the packet is lost") // it is not sent again
+	errRejected = errors.New("the packet is rejected") // by a release that knows no pieces
+	errLost     = errors.New("the packet is lost")     // it is not sent again
 )
 
 // post sends a packet or a piece.
@@ -108,23 +107,10 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 	}
 	defer answer.Body.Close()
 	reason, err := io.ReadAll(io.LimitReader(answer.Body, maxResponse))
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case answer.StatusCode == http.StatusOK:
-		stamps, isNode := bytes.CutPrefix(reason, []byte(stampsPrefix))
-		if !isNode {
-			stamps = nil
-		}
-		p.n.Hear(to, stamps, wire.ReadLinkHead(stamps, p.n.c.Members))
-		return nil
-	case answer.StatusCode == http.StatusServiceUnavailable && string(reason) == p.n.c.ErrStopped.Error()+"\n":
-		return p.n.c.ErrStopped
-	case answer.StatusCode != http.StatusServiceUnavailable:
-		p.n.c.Log.With("peer", to).PrintOnce(address, "agent %d at %s rejects this node: %.200q", to, address, reason)
-		return fmt.Errorf("%w: %.200q", errRejected, reason)
 	}
-	return fmt.Errorf("%.200q", reason)
+	return p.takeResponse(to, address, answer.StatusCode, reason)
 }
 
 // Port returns the port that receives the packets of other nodes.
