@@ -153,7 +153,7 @@ func plural[N int | int64](n N, noun string) string { return printable.Plural(in
 // faultsToCheck begins the advice to allow faults. The effort can be nil.
 func faultsToCheck(e *explorer.Effort) string {
 	if e != nil && e.AnyNumberOf != nil {
-		return "to check it with more kinds of faults, such as restarts"
+		return "to check it with all usual faults, including restarts if an agent has a disk"
 	}
 	return "to check it with faults"
 }
