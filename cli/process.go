@@ -29,7 +29,7 @@ type process struct {
 // nodeProcesses returns a function that starts a node by running this program with the
 // node command. The flags for timers and links are those of the run command.
 func nodeProcesses(c *command.Call) func(runner.Config) cluster.Process {
-	same := c.Words(append(flags.Links(), flags.Timer()))
+	same := c.Words(append(flags.Links(), flags.Timer(), flags.DisconnectAfter()))
 	return func(config runner.Config) cluster.Process { return nodeProcess(c.Name, config, same) }
 }
 

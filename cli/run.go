@@ -17,6 +17,7 @@ import (
 	"github.com/caulk-go/caulk/cluster"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
+	"github.com/caulk-go/caulk/runner"
 	"github.com/caulk-go/caulk/validate"
 )
 
@@ -51,6 +52,10 @@ func runCluster(c *command.Call) (err error) {
 	}
 	if c.IsSet("pause") && o.Command == nil {
 		c.Failf("--pause suspends a node's process, but all nodes run in this process")
+	}
+	timeout := flags.ReadDisconnectAfter(c)
+	if timeout != 0 && o.Command == nil {
+		o.Command = nodesWithTimeout(timeout)
 	}
 	if c.IsSet("history") && (o.Clients == 0 || !cluster.Serves(&o.System)) {
 		c.Failf("--history: there is none, because no client sends put or get requests")
@@ -96,6 +101,25 @@ func runCluster(c *command.Call) (err error) {
 	contents := output.Contents{"history": func(w io.Writer) error { _, err := history.WriteTo(w); return err }}
 	return out.Deliver(r, contents, func(page *terminal.Page) { report.WriteRun(page, r, &o.System) })
 }
+
+// nodesWithTimeout starts nodes in this process, with a runner.Config.DisconnectAfter.
+func nodesWithTimeout(timeout time.Duration) func(runner.Config) cluster.Process {
+	return func(config runner.Config) cluster.Process {
+		config.DisconnectAfter = timeout
+		n, err := runner.Start(config)
+		if err != nil {
+			return unstarted{err}
+		}
+		return n
+	}
+}
+
+// unstarted is the cluster.Process of a node that could not start.
+type unstarted struct{ err error }
+
+func (unstarted) Stop()         {}
+func (unstarted) Kill()         {}
+func (u unstarted) Wait() error { return u.err }
 
 // watch shows the log and the progress of a run on standard error.
 func watch(c *command.Call, o *cluster.Options) *terminal.Meter {

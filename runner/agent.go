@@ -32,7 +32,7 @@ type agent struct {
 	halted         bool
 	shown          shownState
 
-	runs     *link.Runs // as the node knew them before the current step
+	network  *link.View // as the node knew it before the current step
 	timeouts int        // of this incarnation
 	starved  []string   // the timers of which the log has warned
 	isFresh  bool       // the agent has only begun, without a value
@@ -109,7 +109,9 @@ func (a *agent) step(s tracelog.Step) error {
 	a.countdowns.Apply(o.Timing)
 	a.checkStep(&s)
 	for i, m := range o.Sent {
-		a.out = append(a.out, wire.Message{Incarnation: s.Incarnation, Seq: s.Seq, Index: i, To: m.To, Addressee: a.runs.Addressee(m.To), Body: m.Body})
+		sent := wire.Message{Incarnation: s.Incarnation, Seq: s.Seq, Index: i, To: m.To, Body: m.Body}
+		a.network.Address(&sent)
+		a.out = append(a.out, sent)
 	}
 	return nil
 }
@@ -131,7 +133,9 @@ func (e *AgentError) Error() string {
 func (a *agent) stepError(s tracelog.Step, err error) error {
 	move, state := cmp.Or(s.Action, s.Move), ""
 	text := move
-	if s.Message != nil {
+	if s.Move == machine.NoticeMove {
+		text += fmt.Sprintf(" from %d", s.Message.From)
+	} else if s.Message != nil {
 		text += fmt.Sprintf(" of %s from %d", abridge(a.n.machine.Body.MustDecode(string(s.Message.Body))), s.Message.From)
 	}
 	if a.state != nil {

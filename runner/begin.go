@@ -24,7 +24,7 @@ func (a *agent) begin(stored store.Record, found bool, start continuity.Start, r
 	}
 	a.Incarnation, a.countdowns = own.Incarnation, timers.NewCountdowns(n.node, n.tick)
 	n.links.Begin(a.Incarnation)
-	a.runs = n.links.Runs()
+	a.network = n.links.View()
 	step := tracelog.Step{Move: tracelog.Wipe}
 	restarts := n.node.Persists() && stored.Kept != nil
 	switch {

@@ -114,6 +114,7 @@ func (a *agent) send() {
 	hasSteps := a.committed != a.Seq
 	a.committed = a.Seq
 	a.n.vitals.steps.Store(int64(a.Seq))
+	a.n.links.Announce()
 	for _, m := range a.out {
 		a.n.deliver(m)
 	}
@@ -131,7 +132,11 @@ func (a *agent) send() {
 func (n *Node) deliver(m wire.Message) {
 	switch {
 	case slices.Contains(n.peers, m.To):
-		for _, m.Due = range n.faults[m.To].copies(time.Now()) {
+		copies := n.faults[m.To].copies(time.Now())
+		if len(copies) == 0 {
+			n.links.Lose(m)
+		}
+		for _, m.Due = range copies {
 			n.links.Send(m)
 		}
 	case n.c.System.Has(m.To) == nil:

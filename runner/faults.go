@@ -62,6 +62,11 @@ func (f *Faults) check(sys *model.System) error {
 	return nil
 }
 
+// isCut reports whether a partition separates two agents at a time.
+func (f *Faults) isCut(a, b model.ID, now time.Time) bool {
+	return slices.ContainsFunc(f.Partitions, func(p Partition) bool { return p.separates(a, b, now.Sub(f.Epoch)) })
+}
+
 // separates reports whether messages between two agents are lost at a time.
 func (p *Partition) separates(a, b model.ID, at time.Duration) bool {
 	if at < p.From || at >= p.To {
@@ -112,11 +117,9 @@ func newInjector(c *Config, to model.ID) injector {
 
 // copies returns the times at which the copies of a message are sent; none if it is lost.
 func (f *injector) copies(now time.Time) []time.Time {
-	for i := range f.Partitions {
-		if f.Partitions[i].separates(f.from, f.to, now.Sub(f.Epoch)) {
-			f.injected.Partitioned++
-			return nil
-		}
+	if f.isCut(f.from, f.to, now) {
+		f.injected.Partitioned++
+		return nil
 	}
 	for failures := 0; f.Drop > 0 && f.random.Float64() < f.Drop; now = now.Add(f.roundTrip()) {
 		f.injected.Dropped++

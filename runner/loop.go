@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/breaks"
 	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/timers"
@@ -118,9 +119,10 @@ func (a *agent) idleTime() time.Duration {
 	return min(d, a.n.links.UntilSeal())
 }
 
-// next makes one step. It prefers expired countdowns and timers to own actions, and these to events in the inbox.
+// next makes one step. It prefers expired countdowns and timers to own actions, these to notices,
+// and these to events in the inbox.
 func (a *agent) next() (did bool, err error) {
-	a.runs = a.n.links.Runs()
+	a.network.Refresh()
 	if action, isDue := a.countdowns.Advance(); isDue {
 		a.schedule.StateChanged()
 		return true, a.step(tracelog.Step{Move: tracelog.Act, Action: action})
@@ -131,11 +133,18 @@ func (a *agent) next() (did bool, err error) {
 	if did, err := a.schedule.Step(a.stateDigest, a.act); did {
 		return true, err
 	}
+	peer, isBroken := a.network.TakeNotice()
+	if isBroken {
+		a.schedule.StateChanged()
+		a.schedule.Requested() // it is no sign of life, so it resets no timer
+		return true, a.step(machine.Notice(peer))
+	}
 	e, ok := a.n.inbox.Pop(a.n.c.System.Network.Ordered(), a.accepts)
 	if !ok {
 		return false, nil
 	}
-	if a.runs.HasLost(&e) {
+	if a.network.FateOf(&e) == breaks.Lost {
+		a.network.Discard(&e)
 		return true, nil
 	}
 	if e.IsOverdue() {
@@ -167,10 +176,13 @@ func (a *agent) accepts(e *link.Event) bool {
 	if _, isDue := a.countdowns.Advance(); isDue {
 		return false
 	}
-	a.runs = a.n.links.Runs()
+	a.network.Refresh()
 	s := &e.Step
 	s.Agent = a.Agent
-	return s.Message == nil || a.runs.HasLost(e) || !a.n.node.CanRefuse() || a.n.machine.Accepts(s, a.state)
+	if fate := a.network.FateOf(e); fate != breaks.Delivered {
+		return fate == breaks.Lost
+	}
+	return s.Message == nil || !a.n.node.CanRefuse() || a.n.machine.Accepts(s, a.state)
 }
 
 // awaits returns the progress that a timer waits for. ok is false if its action does not say.

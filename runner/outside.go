@@ -28,6 +28,9 @@ type Player struct {
 // An error means that the message or its answer is lost: the agent gets nothing, and the node logs
 // and counts the error. So the agent must repeat what matters. A panic is not recovered.
 //
+// On tcp, an agent with the method Disconnected is told of each error, as a broken connection to
+// the stand-in: see model.Break. Calls then pause, for a time that grows from 20 ms to 1 s.
+//
 // Up to atOnce calls run at a time for each stand-in; on fifo and tcp, that must be 1. The agent
 // never waits for them: if more than 4,096 messages or 16 MiB wait, the oldest are dropped. When
 // the node ends, ctx is cancelled, and the waiting messages and results are lost. [Node.Wait] waits

@@ -127,6 +127,11 @@ type Config struct {
 	Timers map[string]time.Duration
 	Timer  time.Duration
 
+	// DisconnectAfter is how long a peer can be silent before its connection breaks; 0: 10 s. It
+	// applies only on tcp, if an agent of System has the method Disconnected: see model.Break. The
+	// nodes of such a system send each other at least four packets in this time.
+	DisconnectAfter time.Duration
+
 	Faults Faults // injected into messages to other agents
 
 	// EachCommits commits each step separately, to measure the cost.
@@ -142,6 +147,9 @@ type Config struct {
 
 // DefaultTimer is the default of Config.Timer.
 const DefaultTimer = 500 * time.Millisecond
+
+// defaultDisconnectAfter outlasts a usual restart, and one packet that times out.
+const defaultDisconnectAfter = 10 * time.Second
 
 // Node is a running agent.
 type Node struct {
@@ -256,7 +264,9 @@ func (n *Node) openLinks(dialect wire.Dialect) {
 	c := &n.c
 	n.links = link.New(link.Config{
 		System: &c.System, Self: c.Self, Cluster: c.Cluster, Transport: c.Transport, Peers: c.Peers,
-		Dialect: dialect, Members: c.members(), Players: c.players(),
+		DisconnectAfter: cmp.Or(c.DisconnectAfter, defaultDisconnectAfter),
+		IsCut:           func(peer model.ID) bool { return c.Faults.isCut(c.Self, peer, time.Now()) },
+		Dialect:         dialect, Members: c.members(), Players: c.players(),
 		HasStorage: c.Storage != nil || c.Data != "", HasTrace: c.Trace != "", Tick: n.tick, Credentials: n.credentials,
 		Machine: n.machine, Roster: n.roster, Reports: n.reports, Log: n.log,
 		Stopping: n.stopping, Killed: n.killed, ErrStopped: ErrStopped, PassAnswer: n.passAnswer,
@@ -285,6 +295,9 @@ func (c *Config) Check() error {
 	}
 	if c.Version < 0 {
 		return fmt.Errorf("the version must be at least 1, or 0 for none, not %d", c.Version)
+	}
+	if c.DisconnectAfter < 0 {
+		return fmt.Errorf("DisconnectAfter must be positive, or 0 for the default, not %s", c.DisconnectAfter)
 	}
 	if c.Incarnation < 0 {
 		return fmt.Errorf("the incarnation must be at least 0, not %d", c.Incarnation)

@@ -19,6 +19,9 @@ import (
 // older than another one from the same agent. So if a transport reorders packets, some are lost.
 // The receiver reports a loss in [Status].Unchecked when the next packet arrives.
 //
+// Connections: if an agent has the method Disconnected, Send also gets heartbeats. A lost packet
+// with messages then breaks the connection, and so does a delay of [Config].DisconnectAfter.
+//
 // Errors: if Send returns an error, the node sends the same messages again, after a pause that grows
 // from 20 ms to 1 s. Meanwhile, newer messages are queued; if there are too many, the oldest are
 // dropped. To drop a packet, return nil.

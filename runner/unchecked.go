@@ -7,6 +7,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/reports"
@@ -20,7 +21,10 @@ func (n *Node) checkInjected() {
 	hasOtherCut := slices.ContainsFunc(n.c.Faults.Partitions, func(p Partition) bool { return !p.isCutOf(sys) })
 	allowsCuts := len(n.c.Faults.Partitions) <= sys.Budgets[model.Partitions] && !sys.Network.Retransmits() && !hasOtherCut
 	hasUncheckedCuts := len(n.c.Faults.Partitions) > 0 && !allowsCuts
-	if n.c.Faults.Drop > 0 || hasUncheckedCuts {
+	losesMessages := n.c.Faults.Drop > 0 || hasUncheckedCuts
+	isUnwatched := func(peer model.ID) bool { return !n.links.NoticesLosses(peer) }
+	countsAsBreaks := len(n.peers) > 0 && !slices.ContainsFunc(n.peers, isUnwatched)
+	if losesMessages && !countsAsBreaks {
 		n.reports.CheckLoss("the injected faults lose messages")
 	}
 	if n.c.Faults.Duplicate > 0 {
@@ -55,7 +59,9 @@ func (n *Node) logAssumptions() {
 		n.log.Logf(slog.LevelWarn, "a set repeats every message for ever, but a node sends it once: check liveness and AtEnd properties with --lossy, or on a bag")
 	}
 	canRestart := len(sys.Restart)+len(sys.Wipe) > 0
-	if sys.Network == model.TCP && n.tick > 0 && canRestart {
+	if call.HasNotices(sys) && n.tick > 0 { // no other network has notices, so none can check this
+		n.log.Logf(slog.LevelWarn, "in a search, a connection breaks at both ends at once, but a real peer takes its messages until it hears of the break, and countdowns can tell the difference: let no lease rely on that")
+	} else if sys.Network == model.TCP && n.tick > 0 && canRestart {
 		n.log.Logf(slog.LevelWarn, "on tcp, a restart loses all messages at once, but a real peer takes them until it hears of the restart, and countdowns can tell the difference: also check the system with --network fifo --lossy")
 	}
 	if sys.TimersLast {

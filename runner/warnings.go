@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 )
@@ -34,8 +35,24 @@ func (n *Node) logConfig() {
 			n.log.Warnf("the timer %q lasts only %s: %s", name, d, advice)
 		}
 	}
+	if d := n.c.DisconnectAfter; d > 0 && d < time.Millisecond {
+		n.log.Warnf("a connection breaks after a silence of only %s: %s", d, advice)
+	}
+	n.logIgnoredNotices()
 	if n.c.Transport == nil {
 		n.logAddresses()
+	}
+}
+
+// logIgnoredNotices warns of a method Disconnected that the node never calls.
+func (n *Node) logIgnoredNotices() {
+	if why := audit.IgnoredNotices(n.node); why != "" {
+		n.log.Warnf("the agent is not told of broken connections: it %s", why)
+	}
+	onTCP := n.c.System
+	onTCP.Network = model.TCP
+	if network := n.c.System.Network; network != model.TCP && model.Notice.Concerns(&onTCP, n.c.Self) {
+		n.log.Warnf("the method Disconnected is never called, because the network %s has no connections: use tcp", network)
 	}
 }
 

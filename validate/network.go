@@ -12,14 +12,15 @@ import (
 
 // network holds the messages that durable steps sent, and their deliveries.
 type network struct {
-	sys        *model.System
-	cursors    map[model.ID]*cursor
-	outside    model.IDSet // the stand-ins, whose messages count as those of clients
-	messages   map[tracelog.Ref]*message
-	queues     map[[2]model.ID][]*message // if ordered: by sender and receiver, those that can still be delivered
-	latest     map[[2]model.ID]*message   // by sender and receiver: the delivered message that was sent last
-	duplicates int                        // on a bag: how often a message was delivered again
-	clock      int                        // number of durable steps, the current one included
+	sys         *model.System
+	cursors     map[model.ID]*cursor
+	outside     model.IDSet // the stand-ins, whose messages count as those of clients
+	messages    map[tracelog.Ref]*message
+	queues      map[[2]model.ID][]*message // if ordered: by sender and receiver, those that can still be delivered
+	latest      map[[2]model.ID]*message   // by sender and receiver: the delivered message that was sent last
+	connections *connections
+	duplicates  int // on a bag: how often a message was delivered again
+	clock       int // number of durable steps, the current one included
 }
 
 // message is a message between agents.
@@ -32,6 +33,8 @@ type message struct {
 	sentAt, removedAt int // by the network's clock; removedAt is 0 while it can be delivered
 
 	time int64 // of its sending: see timeline
+
+	sentIn, receivedIn period
 
 	receipt   *record // its last delivery
 	isSkipped bool    // on tcp: it is missing between two messages of one connection
@@ -54,6 +57,7 @@ func (n *network) send(r *record, time int64) {
 			continue
 		}
 		m := &message{ref: tracelog.Ref{Point: r.Point, Index: i}, from: r.Agent, to: s.To, body: s.Body, sentAt: n.clock, time: time}
+		m.sentIn = n.connections.periodOf(r, s.To)
 		n.messages[m.ref] = m
 		if n.sys.Network.Ordered() {
 			ends := [2]model.ID{m.from, m.to}
@@ -136,6 +140,7 @@ func (n *network) deliver(m *message, r *record) error {
 	again := m.deliveries > 0
 	m.deliveries++
 	m.receipt = r
+	m.receivedIn = n.connections.periodOf(r, m.from)
 	ends := [2]model.ID{m.from, m.to}
 	previous := n.latest[ends]
 	if previous == nil || previous.sentAt <= m.sentAt {
@@ -161,9 +166,14 @@ func (n *network) deliver(m *message, r *record) error {
 		if at > 0 && !n.sys.Lossy && n.sys.Network == model.Fifo && !n.cursors[m.to].gap {
 			return fmt.Errorf("%d earlier messages to the same agent were not delivered, and the network loses none", at)
 		}
+		if m.isWatched() && !n.cursors[m.from].gap && !n.cursors[m.to].gap {
+			if err := n.connections.check(m, previous, n.queues[ends][:at]); err != nil {
+				return err
+			}
+		}
 		for _, removed := range n.queues[ends][:at+1] {
 			removed.removedAt = n.clock
-			removed.isSkipped = removed != m && m.connection() == previous.connection()
+			removed.isSkipped = removed != m && m.connection() == previous.connection() && !m.isWatched()
 		}
 		n.queues[ends] = n.queues[ends][at+1:]
 	}

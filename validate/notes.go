@@ -20,6 +20,7 @@ type noteKind int
 const (
 	lossNote noteKind = iota
 	connectionNote
+	breakNote
 	proposalNote
 	driftNote
 	clockNote
@@ -79,6 +80,7 @@ func (c *checker) allNotes() (sentences []string) {
 	}
 	if c.result.FirstInvalid == nil {
 		c.noteLosses(messages)
+		c.noteBreaks()
 	}
 	c.noteDrift()
 	c.noteClocks()

@@ -26,6 +26,9 @@ func (c *propertyChecker) move(r *record, choice string) model.Move {
 	if m.Kind == model.Deliver {
 		m.From, m.Body = r.Message.From, c.Codecs.Body.MustDecode(string(r.Message.Body))
 	}
+	if m.Kind == model.Notice {
+		m.From, m.Body = r.Message.From, model.Break{Peer: r.Message.From}
+	}
 	return m
 }
 
@@ -107,6 +110,8 @@ func (c *propertyChecker) path(starts map[model.ID]string, property string) (pat
 	switch {
 	case err != nil:
 		return nil, firstLine(err)
+	case o.Verdict != trace.StillFails && c.network.connections.hasBroken:
+		return nil, hiddenBreaks
 	case o.Verdict != trace.StillFails:
 		return nil, "the replay of its moves does not fail: " + o.String()
 	}

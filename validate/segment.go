@@ -39,6 +39,7 @@ type record struct {
 	translation *machine.Translation // of its file
 	machine     *machine.Machine     // with the local parameters of its file
 	tick        time.Duration        // of its file
+	hasNotices  bool                 // an agent of that machine has the method Disconnected
 }
 
 // last returns the seq of the last step.

@@ -59,6 +59,8 @@ func Snapshot(sys *model.System, files []string, file string, seq int) (*model.S
 		return nil, p.misuse
 	case p.result.NotJudged != "":
 		return nil, fmt.Errorf("%s: the traces do not contain the whole state: %s", name, p.result.NotJudged)
+	case c.network.connections.hasBroken:
+		return nil, fmt.Errorf("%s: the traces do not contain the whole state: %s; choose a step before the first notice or restart", name, hiddenBreaks)
 	}
 	sender := func(m model.Message[any]) model.ID { return m.From }
 	snapshot := &model.Snapshot{From: name, Memory: p.traced.memory, InFlight: p.inFlight(c.network.clock, nil, sender)}

@@ -89,6 +89,7 @@ func (c *checker) makeDurable(r *record, o machine.Outcome) {
 	}
 	c.noteProposal(r, s.step(r.Seq-1))
 	c.passTime(r, o)
+	c.network.connections.step(r)
 	c.network.send(r, cur.now)
 	c.properties.step(r, o.After, o.Chosen.Text)
 }
@@ -193,6 +194,8 @@ func (c *checker) diskState(cur *cursor, s *segment, r *record) ([]byte, error) 
 // moveText describes a step in a few words; it is empty for a defective line.
 func moveText(s *tracelog.Step) string {
 	switch {
+	case s.Message != nil && s.Move == machine.NoticeMove:
+		return fmt.Sprintf("%s from %d", s.Move, s.Message.From)
 	case s.Message != nil:
 		return fmt.Sprintf("%s %s from %d", s.Move, s.Message.Text, s.Message.From)
 	case s.Action != "":

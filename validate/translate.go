@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/internal/call"
 )
 
 // translate converts the states and messages of one file, which an earlier build can have written,
@@ -26,11 +27,13 @@ func (s *segment) translate(m *machine.Machine) error {
 			return fmt.Errorf("the state in its head is invalid: %w", err)
 		}
 	}
+	hasNotices := call.HasNotices(local.Sys)
 	for i := range s.steps {
 		r := &s.steps[i]
 		r.translation = t
 		r.machine, r.tick = local, s.head.Tick
-		if r.Message != nil {
+		r.hasNotices = hasNotices
+		if r.Message != nil && r.Move != machine.NoticeMove {
 			r.Message.Body = r.presentBody(r.Message.Body)
 		}
 		for j := range r.Sent {

@@ -7,6 +7,8 @@
 //   - the agent's functions return the recorded state and messages;
 //   - the message that it receives was sent to this agent, with this body, by a
 //     durable step, and the network allows the delivery;
+//   - that message crosses no break, and follows no loss of which an end with the
+//     method Disconnected has not been told (see model.Break);
 //   - the setting allows the wipe or restart, and a restart has the state that the
 //     last durable step persisted.
 //
@@ -94,6 +96,7 @@ func newChecker(sys *model.System, files []string) (*checker, error) {
 	c := &checker{Machine: m, cursors: map[model.ID]*cursor{}, spent: map[model.Budget]int{}, notes: map[noteKind]string{}}
 	c.result.Schema, c.result.Setting, c.result.Missing = Schema, trace.SettingOf(sys), []model.ID{}
 	c.network = &network{sys: sys, cursors: c.cursors, messages: map[tracelog.Ref]*message{}, queues: map[[2]model.ID][]*message{}, latest: map[[2]model.ID]*message{}}
+	c.network.connections = newConnections()
 	c.properties = newPropertyChecker(m, c.network, &c.result)
 	agents := map[model.ID][]*segment{}
 	for _, name := range files {

@@ -187,6 +187,9 @@ func (c *propertyChecker) view(of *world, time int, crashed model.IDSet) stepper
 			if len(c.result.Outside) > 0 {
 				c.lack("it reads the network, and no trace shows the messages of stand-ins there")
 			}
+			if c.network.connections.hasBroken {
+				c.lack("it reads the network, and " + hiddenBreaks)
+			}
 			c.guess = cmp.Or(c.guess, w.networkGuess, cmp.Or(w.guesses...))
 			return c.inFlight(time, w.delayed, c.Sys.DistinctSender)
 		},

@@ -29,6 +29,11 @@
 // has no reference, since nobody recorded its sending. Messages to such an ID are
 // answers to clients, and no step receives them.
 //
+// # Notices
+//
+// A step with the move "connection-notice" calls the agent's method Disconnected: see
+// [model.Break]. Its Message has the peer as its sender, and no body or reference.
+//
 // # Encoding
 //
 // States and message bodies are in the canonical encoding, as base64. A state is
@@ -128,7 +133,7 @@ type Step struct {
 	Move    string    `json:"move"`
 	Action  string    `json:"action,omitempty"`  // of an act
 	Value   *string   `json:"value,omitempty"`   // of a start; of a begin, if the agent was started
-	Message *Received `json:"message,omitempty"` // of a deliver
+	Message *Received `json:"message,omitempty"` // of a deliver or a notice
 
 	// Choices contains, for each call of model.Choose in the step, the index of the alternative that it returned.
 	Choices []int `json:"choices,omitempty"`

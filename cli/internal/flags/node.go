@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
@@ -36,6 +37,7 @@ func Node() []command.Flag {
 		{Name: "incarnation", Category: nodeCategory, Value: "N", Doc: "how often the agent has started before, if its disk was lost; a higher number than before lets a node take part although it has lost data, which can be unsafe; give it for one start only (default: 0)"},
 		{Name: "agent-version", Category: nodeCategory, Value: "N", Doc: "of this build of the algorithm: 1, 2, 3 and so on; nodes of neighbouring versions convert each other's messages (default: none)"},
 		Timer(),
+		DisconnectAfter(),
 		{Name: "lifeline", Category: nodeCategory, Implied: "true", Prefix: "fd:", Doc: "stop when standard input is closed, for instance because the parent process has died"},
 		{Name: "epoch", Category: nodeCategory, Value: "MICROSECONDS", Doc: "since 1970: the time 0 of --partition (default: now)"},
 
@@ -53,6 +55,16 @@ func Node() []command.Flag {
 // Timer returns the flag for the timers of nodes.
 func Timer() command.Flag {
 	return command.Flag{Name: "timer", Category: nodeCategory, Value: "DURATION", Repeatable: true, Doc: "how long a timer runs, if no other agent's message restarts it; up to as much again is added at random (default: 500ms); also the tick of countdowns; NAME=DURATION sets one timer; repeatable"}
+}
+
+// DisconnectAfter returns the flag for the timeout of connections.
+func DisconnectAfter() command.Flag {
+	return command.Flag{Name: "disconnect-after", Category: nodeCategory, Value: "DURATION", Doc: "how long a peer can be silent before its connection breaks, if an agent has the method Disconnected (default: 10s)"}
+}
+
+// ReadDisconnectAfter reads that flag. It returns 0 for the default.
+func ReadDisconnectAfter(c *command.Call) time.Duration {
+	return value(c, "disconnect-after", 0, positiveDuration)
 }
 
 // Links returns the flags for the faults of the network between nodes.
@@ -97,6 +109,7 @@ func ReadNode(c *command.Call) (runner.Config, io.Reader) {
 	config.Version = Number(c, "agent-version", 0, 1<<30, 0)
 	config.Explore = trace.CommandLine(append([]string{c.Name, "explore"}, c.Words(System())...)...) // without the parameters for a deployment
 	config.Timer, config.Timers = timers(c)
+	config.DisconnectAfter = ReadDisconnectAfter(c)
 	config.Faults = links(c, sys)
 	config.Faults.Epoch = time.UnixMicro(Number(c, "epoch", 0, 1<<60, time.Now().UnixMicro()))
 	readAccess(c, &config)
@@ -136,8 +149,9 @@ func deployedSystem(c *command.Call) *model.System {
 		c.Failf("%s", err)
 	}
 	maps.DeleteFunc(sys.Budgets, func(b model.Budget, _ int) bool { return !c.IsSet("max-" + b.String()) })
-	sys.TimersLast = false   // real timers do not wait for messages
-	sys.SlowRestarts = false // a trace has one step for a restart, however long it takes
+	sys.TimersLast = false // real timers do not wait for messages
+	// A trace has one step for a restart, however long it takes. Only notices show a slow one.
+	sys.SlowRestarts = sys.SlowRestarts && call.HasNotices(sys)
 	if c.String("restart") == "" {
 		sys.Restart = sys.Persistent()
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cluster"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -28,6 +29,7 @@ func Run() []command.Flag {
 		{Name: "wipe", Category: runCategory, Value: "ID@TIME", Repeatable: true, Doc: "kill a node, delete its disk, and restart it; repeatable"},
 		{Name: "pause", Category: runCategory, Value: "ID@FROM..TO", Repeatable: true, Doc: "suspend a node's process, such as 3@1s..2s; repeatable"},
 		Timer(),
+		DisconnectAfter(),
 	}
 }
 
@@ -162,7 +164,10 @@ func allowFaults(o *cluster.Options) {
 		}
 	}
 	slices.Sort(sys.Wipe)
-	sys.Lossy = true // messages are lost when they wait too long, or when their receiver crashes
+	sys.Lossy = true          // messages are lost when they wait too long, or when their receiver crashes
+	if call.HasNotices(sys) { // a kill, a pause or a partition can outlast the timeout
+		sys.Budgets[model.Disconnects] = 1 << 30
+	}
 	if o.Faults.Duplicate > 0 && sys.Network == model.Bag {
 		sys.Budgets[model.Duplicates] = 1 << 30
 	}

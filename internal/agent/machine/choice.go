@@ -43,7 +43,8 @@ func checkChoices(s *tracelog.Step, made Chosen) error {
 func (m *Machine) callChoosing(s *tracelog.Step, state any, order choice.Order) (r result, err error) {
 	node := m.nodes[s.Agent-1]
 	pool := choice.PoolOf(node)
-	if pool == nil || s.Move != tracelog.Deliver && s.Move != tracelog.Act {
+	canChoose := s.Move == tracelog.Deliver || s.Move == tracelog.Act || s.Move == NoticeMove
+	if pool == nil || !canChoose {
 		r.Result, err = m.call(node, s, state)
 		return r, err
 	}

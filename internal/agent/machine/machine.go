@@ -218,6 +218,8 @@ func (m *Machine) call(node model.Node, s *tracelog.Step, state any) (r model.Re
 			return r, fmt.Errorf("the message %w: the agent does not accept it yet", ErrDisabled)
 		}
 		return node.Receive(state, message), nil
+	case NoticeMove:
+		return m.notify(node, s, state)
 	case tracelog.Act:
 		actions := node.Actions()
 		i := slices.IndexFunc(actions, func(a model.NodeAction) bool { return a.Name == s.Action })

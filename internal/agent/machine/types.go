@@ -165,6 +165,9 @@ func (w *walk) move() (ok bool) {
 		return err == nil && w.make(id, tracelog.Step{Move: tracelog.Deliver, Message: &tracelog.Received{From: client, Body: asked.After}}, state)
 	case n == 3 && node.CanStart():
 		return w.make(id, tracelog.Step{Move: tracelog.Start, Value: new("v")}, state)
+	case n == 8 && len(w.states) > 1 && model.Notice.Concerns(w.Sys, id):
+		peers := slices.DeleteFunc(model.IDs(len(w.states)), func(peer model.ID) bool { return peer == id })
+		return w.make(id, Notice(peers[w.rng.IntN(len(peers))]), state)
 	case n < 8 && len(node.Actions()) > 0:
 		return w.make(id, tracelog.Step{Move: tracelog.Act, Action: node.Actions()[w.rng.IntN(len(node.Actions()))].Name}, state)
 	case len(w.network) > 0:

@@ -17,6 +17,22 @@ func AllowsLoss(sys *model.System) bool {
 	return sys.Lossy && !isLimited
 }
 
+// AllowsCrash reports whether a system lets an agent stop for good.
+func AllowsCrash(sys *model.System, id model.ID) bool {
+	limit, isLimited := sys.Budgets[model.Crashes]
+	isExcluded := isLimited && limit == 0
+	return slices.Contains(sys.Crash, id) && !isExcluded
+}
+
+// PartitionsOf returns how often a system can cut the link between two agents.
+func PartitionsOf(sys *model.System, a, b model.ID) int {
+	severs := func(c model.Cut) bool { return c.Severs(a, b) || c.Severs(b, a) }
+	if len(sys.Cuts) > 0 && !slices.ContainsFunc(sys.Cuts, severs) {
+		return 0
+	}
+	return sys.Budgets[model.Partitions]
+}
+
 // LossFlags returns what explore needs to cover lost messages.
 func LossFlags(sys *model.System) string {
 	if sys.Lossy {

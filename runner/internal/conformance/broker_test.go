@@ -18,6 +18,9 @@ type broker struct{ c *cluster }
 type mailbox struct{ waiting, delivered [][]byte }
 
 func (b broker) Send(_ context.Context, to model.ID, packet []byte) (err error) {
+	if b.c.outages.losesPacket() {
+		return nil
+	}
 	if oneIn(4) {
 		failedDial := &net.OpError{Op: "dial", Err: errors.New("refused")}
 		err = pick[error](failedDial, runner.ErrStopped, errors.New("no response"))

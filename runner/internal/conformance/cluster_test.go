@@ -21,6 +21,7 @@ type cluster struct {
 	sys     model.System
 	sites   [agents + 1]site // by ID
 	rollout *rollout         // nil if the agents have one version
+	outages *outages         // nil unless agents have the method Disconnected
 
 	hasCountdowns   bool
 	hasBroker       bool // it is the nodes' Transport, in place of HTTP
@@ -70,6 +71,9 @@ func (c *cluster) start(n *sim.Node) (*runner.Node, error) {
 		if c.rollout != nil {
 			c.rollout.begin(c)
 		}
+		if c.outages != nil {
+			c.outages.begin(c)
+		}
 		if c.hasBroker { // a Transport gets no greetings, so a node can miss the restarts of a peer
 			delete(c.sys.Budgets, model.Restarts)
 		}
@@ -94,6 +98,9 @@ func (c *cluster) start(n *sim.Node) (*runner.Node, error) {
 	}
 	if c.rollout != nil {
 		c.rollout.configure(&config)
+	}
+	if c.outages != nil {
+		config.DisconnectAfter, config.Faults = c.outages.timeout, c.outages.faults
 	}
 	if !c.hasBroker {
 		l, err := net.Listen("tcp", n.IP+":7000")

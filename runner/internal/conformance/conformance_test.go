@@ -165,6 +165,8 @@ func (c *cluster) reportedSystem() *model.System {
 		case "--lossy":
 			sys.Lossy = true
 			delete(sys.Budgets, model.Drops)
+		case "--max-disconnects":
+			sys.Budgets[model.Disconnects] = 1000
 		case "--max-duplicates", "--network":
 			sys.Network = model.Set // it has any number of duplicates
 		}

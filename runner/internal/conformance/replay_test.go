@@ -42,7 +42,7 @@ func replay(sys *model.System, versions *rollout, dir string, calls []*playedCal
 	}
 	for _, steps := range r.steps {
 		for _, step := range steps {
-			if step.Message != nil {
+			if step.Message != nil && step.Move != machine.NoticeMove {
 				r.received[fmt.Sprint(step.Agent, r.noteOf(step.Message))] = true
 			}
 		}
@@ -144,7 +144,13 @@ func newReplayer(sys *model.System, versions *rollout) (r *replayer, err error) 
 	return r, err
 }
 
-func (r *replayer) bodyOf(e call.Envelope) any { return r.Messages([]call.Envelope{e})[0].Body }
+func (r *replayer) bodyOf(e call.Envelope) any {
+	body := r.Messages([]call.Envelope{e})[0].Body
+	if old, isOld := version.Own(body).(oldNote); isOld { // it has a field that the newer version skips
+		return old.newer()
+	}
+	return body
+}
 
 // noteOf returns the body of a traced message, whose text is the name of its type.
 func (r *replayer) noteOf(m *tracelog.Received) any {
@@ -165,7 +171,7 @@ func (r *replayer) digestOf(st stepper.State, id model.ID) string {
 
 // search tries the next step of each agent, in the order of their clocks. made counts the steps of each agent so far.
 func (r *replayer) search(st moment, made [standIn]int, depth int) bool {
-	key := fmt.Sprint(made, st.ticks, st.Envelopes())
+	key := fmt.Sprint(made, st.ticks, st.Envelopes(), notices(r.Stepper, st.State))
 	if r.visited[key] {
 		return false
 	}
@@ -183,22 +189,27 @@ func (r *replayer) search(st moment, made [standIn]int, depth int) bool {
 	}
 	byTime := func(a, b int) int { return cmp.Or(cmp.Compare(next[a].At, next[b].At), a-b) }
 	for _, i := range slices.SortedFunc(maps.Keys(next), byTime) {
-		after, err := r.await(st, next[i], next)
-		if err == nil {
-			after, err = r.make(after, next[i])
-		}
-		if err != nil {
-			r.note(depth, fmt.Errorf("%+v, a %s: %w", next[i].Point, next[i].Move, err))
-			continue
-		}
 		later := made
 		later[i]++
-		if r.search(after, later, depth+1) {
-			return true
-		}
-		// Only on tcp can the step of one agent take a message from another, so elsewhere the order does not matter.
-		if r.System().Network != model.TCP {
-			return false
+		for _, before := range r.withDisconnects(st, next[i]) {
+			after, err := r.await(before, next[i], next)
+			if err == nil {
+				after, err = r.make(after, next[i])
+			}
+			if err == nil && call.HasNotices(r.System()) {
+				err = r.checkAwaited(after.State, later)
+			}
+			if err != nil {
+				r.note(depth, fmt.Errorf("%+v, a %s: %w", next[i].Point, next[i].Move, err))
+				continue
+			}
+			if r.search(after, later, depth+1) {
+				return true
+			}
+			// Only on tcp can the step of one agent take a message from another, so elsewhere the order does not matter.
+			if r.System().Network != model.TCP {
+				return false
+			}
 		}
 	}
 	return false
@@ -213,7 +224,7 @@ func (r *replayer) note(depth int, obstacle error) {
 // make makes the move of the model that a step is.
 func (r *replayer) make(st moment, step tracelog.Step) (_ moment, err error) {
 	var envelope *call.Envelope
-	if m := step.Message; m != nil {
+	if m := step.Message; m != nil && step.Move != machine.NoticeMove {
 		st.State, envelope, err = r.bringForward(st.State, step.Agent, m)
 		if err != nil {
 			return st, err
@@ -229,7 +240,8 @@ func (r *replayer) make(st moment, step tracelog.Step) (_ moment, err error) {
 	for _, c := range choices {
 		hasResult := step.After == "" || step.After == r.digestOf(c.Next, step.Agent)
 		isSameAction := kind != model.Act || c.Move.Action == step.Action
-		if isSameAction && hasResult {
+		isSamePeer := kind != model.Notice || c.Move.From == step.Message.From
+		if isSameAction && isSamePeer && hasResult {
 			return st.after(step, c), nil
 		}
 	}
@@ -263,6 +275,9 @@ func (r *replayer) describe(m *tracelog.Received) string {
 
 // checkEnd returns an error if a message remains that every fair run delivers. A set keeps the messages that it has delivered.
 func (r *replayer) checkEnd(st stepper.State) error {
+	if waiting := notices(r.Stepper, st); len(waiting) > 0 {
+		return fmt.Errorf("the agents never get %q", waiting)
+	}
 	for _, e := range st.Envelopes() {
 		if r.System().Network == model.Set && r.received[fmt.Sprint(e.To, r.bodyOf(e))] {
 			continue

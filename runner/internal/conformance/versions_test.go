@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -40,7 +41,8 @@ const olderFolder = "older"
 func (c *cluster) validateVersions(dir string) error {
 	newer, older := c.reportedSystem(), c.reportedSystem()
 	older.Agents = c.rollout.older
-	if err := checkValid(older, filepath.Join(dir, olderFolder)); err != nil {
+	// A message that has lost its hint in a queue is not the one that the trace of its sender has.
+	if err := checkValid(older, filepath.Join(dir, olderFolder)); err != nil && !c.rollout.hasLostHint {
 		return err
 	}
 	files, err := tracelog.List(dir)
@@ -74,6 +76,7 @@ func listTraces(dir string) ([]tracelog.File, error) {
 type rollout struct {
 	older        []model.Node
 	hasMigration bool
+	hasLostHint  bool             // a node has reported that a queued message has lost it
 	isUpgraded   [agents + 1]bool // by ID
 }
 
@@ -81,8 +84,9 @@ type rollout struct {
 func (r *rollout) begin(c *cluster) {
 	c.hasCountdowns, r.hasMigration = oneIn(2), oneIn(3)
 	c.sys.Agents = c.sys.Agents[:agents]
+	setsHints := oneIn(2)
 	for i, n := range c.sys.Agents {
-		older := oldVolatile{volatile{seed: rand.Uint64(), startsCountdown: c.hasCountdowns}}
+		older := oldVolatile{volatile{seed: rand.Uint64(), startsCountdown: c.hasCountdowns}, setsHints}
 		newer := volatile{seed: rand.Uint64(), startsCountdown: c.hasCountdowns}
 		if n.Persists() {
 			r.older = append(r.older, model.Of(oldDurable{older}))
@@ -95,6 +99,11 @@ func (r *rollout) begin(c *cluster) {
 }
 
 func (r *rollout) configure(c *runner.Config) {
+	log := c.Log
+	c.Log = func(line string) {
+		r.hasLostHint = r.hasLostHint || strings.Contains(line, "has lost an optional field")
+		log(line)
+	}
 	c.Version = 2
 	if !r.isUpgraded[c.Self] {
 		c.Version, c.System.Agents = 1, r.older
@@ -145,41 +154,45 @@ type oldNote struct {
 	Unused string
 	Mark   uint64
 	Hops   int8
+	Hint   bool `caulk:"optional"` // the newer version skips it
 }
 
 type oldMessage = model.Message[oldNote]
 
 func (n oldNote) newer() note { return note{int(n.Hops), n.Mark} }
 
-func asOld(s state, sent []message) (_ oldState, old []oldMessage) {
+func (o oldVolatile) asOld(s state, sent []message) (_ oldState, old []oldMessage) {
 	for _, m := range sent {
-		old = append(old, oldMessage{To: m.To, Body: oldNote{Mark: m.Body.Mark, Hops: int8(m.Body.Hops)}})
+		old = append(old, oldMessage{To: m.To, Body: oldNote{Mark: m.Body.Mark, Hops: int8(m.Body.Hops), Hint: o.setsHints && m.Body.Mark%2 == 0}})
 	}
 	return oldState(s), old
 }
 
 // oldVolatile is volatile with the older types.
-type oldVolatile struct{ v volatile }
+type oldVolatile struct {
+	v         volatile
+	setsHints bool
+}
 
 func (o oldVolatile) Fresh(self model.ID, _ []model.ID, _ int) (oldState, []oldMessage) {
-	return asOld(o.v.Fresh(self, nil, 0))
+	return o.asOld(o.v.Fresh(self, nil, 0))
 }
 
 func (oldVolatile) Accepts(s oldState, _ oldMessage) bool { return !s.IsClosed }
 
 func (o oldVolatile) Receive(s oldState, m oldMessage) (oldState, []oldMessage) {
-	return asOld(o.v.react(state(s), m.From, m.Body.newer()))
+	return o.asOld(o.v.react(state(s), m.From, m.Body.newer()))
 }
 
 func (o oldVolatile) Actions() []model.Action[oldState, oldNote] {
 	countdown := func(s *oldState) *model.Countdown { return &s.Countdown }
 	actions := []model.Action[oldState, oldNote]{
-		model.Expiry(expires, ticks, countdown, func(s oldState) (oldState, []oldMessage) { return asOld(expire(state(s))) }),
+		model.Expiry(expires, ticks, countdown, func(s oldState) (oldState, []oldMessage) { return o.asOld(expire(state(s))) }),
 	}
 	for _, a := range o.v.Actions() {
 		do := func(s oldState) (oldState, []oldMessage, bool) {
 			next, sent, isEnabled := a.Do(state(s))
-			old, oldSent := asOld(next, sent)
+			old, oldSent := o.asOld(next, sent)
 			return old, oldSent, isEnabled
 		}
 		if a.Name != expires {
@@ -194,5 +207,5 @@ type oldDurable struct{ oldVolatile }
 func (oldDurable) Persist(s oldState) oldState { return oldState(durable{}.Persist(state(s))) }
 
 func (o oldDurable) Restart(self model.ID, _ []model.ID, _ int, s oldState) (oldState, []oldMessage) {
-	return asOld(durable{o.v}.Restart(self, nil, 0, state(s)))
+	return o.asOld(durable{o.v}.Restart(self, nil, 0, state(s)))
 }

@@ -28,6 +28,7 @@ type Runs struct {
 	isRestart bool  // this node has had an earlier run
 	births    []int // the latest of each agent; index i-1 is agent i; 0: unknown
 	peers     []peerRun
+	ends      []end // nil in a system without connections
 }
 
 // peerRun is the other end of a connection.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/breaks"
 	"github.com/caulk-go/caulk/runner/internal/delivery"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -13,8 +14,9 @@ import (
 // Event is a step that waits for the loop. Its cause is a message from another agent, or a client's
 // request.
 type Event struct {
-	Step   tracelog.Step // has no move if it is a request for the status
-	origin origin
+	Step       tracelog.Step // has no move if it is a request for the status
+	origin     origin
+	connection *breaks.Number // of its message; nil unless an end has the method Disconnected
 
 	hasLostField bool // the conversion of its message has skipped an optional field
 
@@ -75,10 +77,8 @@ type receipt struct {
 	held        <-chan struct{} // is closed when the packet may be confirmed; nil: it may be now
 }
 
-// receive adds the messages of a packet, if package delivery says so.
+// receive adds the messages of a packet, if package delivery says so. The caller holds the lock.
 func (b *Inbox) receive(from model.ID, p delivery.Packet, run delivery.Run, events ...Event) receipt {
-	b.mu.Lock()
-	defer b.mu.Unlock()
 	s, r := &b.senders[from-1], receipt{from: from}
 	s.Receiver, r.fate, r.hasGap = s.Receive(p, run)
 	r.isUncertain = s.IsUncertain
@@ -110,6 +110,10 @@ func (s *sender) add(events ...Event) (dropped int) {
 func (b *Inbox) add(e Event) (dropped int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	return b.addLocked(e)
+}
+
+func (b *Inbox) addLocked(e Event) (dropped int) {
 	timers.Wake(b.Wake)
 	return b.senders[e.Step.Message.From-1].add(e)
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/breaks"
 	"github.com/caulk-go/caulk/runner/internal/delivery"
 	"github.com/caulk-go/caulk/runner/internal/roster"
 	"github.com/caulk-go/caulk/runner/internal/timers"
@@ -34,14 +35,16 @@ const (
 
 // link queues the messages to one agent until the transport accepts them.
 type link struct {
-	n       *Net
-	to      model.ID
-	codec   wire.Codec
-	wake    chan struct{}
-	greeted chan struct{}             // is closed after the first attempt
-	triedAt atomic.Pointer[time.Time] // when that began
+	n        *Net
+	to       model.ID
+	codec    wire.Codec
+	wake     chan struct{}
+	greeted  chan struct{}             // is closed after the first attempt
+	triedAt  atomic.Pointer[time.Time] // when that began
+	owesBeat atomic.Bool
 
 	// Only run uses these.
+	sentAt         time.Time // when the last attempt began
 	unreachedSince time.Time // the first of the attempts that have failed in a row
 	isReported     bool      // the log has them
 
@@ -50,6 +53,7 @@ type link struct {
 	answers             queue[wire.Message] // to clients; they are apart, so that they displace no messages
 	pending             *packet             // until the transport has accepted it
 	numbers             delivery.Sender
+	position            breaks.Position // of the next message of the agent
 	dropped             int
 	heard               peerVersion
 	owesGreeting        bool
@@ -68,6 +72,7 @@ func newLink(n *Net, to model.ID) *link {
 func (l *link) deliver(m wire.Message) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	m.Position = l.place(m)
 	at := len(l.waiting)
 	for at > 0 && m.Due.Before(l.waiting[at-1].Due) { // only if messages can overtake each other
 		at--
@@ -75,8 +80,23 @@ func (l *link) deliver(m wire.Message) {
 	l.insert(at, m)
 	if dropped := l.trim(); dropped > 0 {
 		l.dropped += dropped
-		l.n.c.Reports.LogDrop("messages to agent %d are dropped: too many wait for it", l.to)
+		l.n.reportDrop("messages to agent %d are dropped: too many wait for it", l.to)
 	}
+}
+
+// place returns the position of the agent's next message. The caller holds the lock.
+func (l *link) place(m wire.Message) breaks.Position {
+	at := l.position.On(m.Position.Connection)
+	l.position = at.Next()
+	return at
+}
+
+// skip leaves a gap in the place of a message.
+func (l *link) skip(m wire.Message) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.place(m)
+	l.beatNow()
 }
 
 // deliverAnswer queues a message to a client that can wait at the peer. Call notify afterwards.
@@ -123,24 +143,32 @@ func (l *link) run(ctx context.Context) {
 	greeted := sync.OnceFunc(func() { close(l.greeted) })
 	greetAfter, pause := minPause, minPause
 	for ctx.Err() == nil {
+		owesBeat := l.owesBeat.Swap(false) // first, so that the packet has the news
 		p, wait := l.next()
 		if p.isEmpty() {
+			if owesBeat || l.untilBeat() <= 0 {
+				l.beginBeat()
+				greetAfter = minPause
+			}
 			if l.needsGreeting() {
 				l.greet(ctx, p.text)
 				wait = min(wait, greetAfter)
 				greetAfter = min(2*greetAfter, MaxPause)
 			}
 			greeted()
-			timers.Sleep(ctx, wait, l.wake)
+			timers.Sleep(ctx, min(wait, l.untilBeat()), l.wake)
 			continue
 		}
 		isDone := l.sent(p, l.send(ctx, p.text))
 		greeted()
 		if isDone {
 			pause = minPause
+			if owesBeat { // a gap can follow the messages of this packet
+				l.beatNow()
+			}
 			continue
 		}
-		timers.Sleep(ctx, pause, nil)
+		timers.Sleep(ctx, min(pause, l.untilBeat()), nil)
 		pause = min(2*pause, MaxPause)
 	}
 }
@@ -148,6 +176,10 @@ func (l *link) run(ctx context.Context) {
 // send passes a packet to the transport, and logs each outage of the peer's address that is longer than a restart.
 func (l *link) send(ctx context.Context, packet []byte) error {
 	began := time.Now()
+	l.sentAt = began
+	if l.n.NoticesLosses(l.to) && l.n.c.IsCut(l.to) {
+		return errCut
+	}
 	address := l.n.c.Peers[l.to]
 	if address != "" || l.n.c.Transport != nil {
 		l.triedAt.CompareAndSwap(nil, &began)
@@ -230,7 +262,7 @@ func (l *link) fill() (p *packet, wait time.Duration) {
 	if len(l.n.c.Roster.Accusers()) > 0 { // the node takes no part
 		return p, WaitPause
 	}
-	size := len(l.n.c.Dialect.Schema)
+	size := len(l.n.c.Dialect.Schema) + l.n.sizeOfConnections()
 	hasRoom := func(m wire.Message) bool { return p.isEmpty() || size+m.Size()+maxOverhead < packetSize }
 	now, wait := time.Now(), time.Hour // or until notify
 	for len(l.waiting) > 0 && hasRoom(l.waiting[0]) {
@@ -239,7 +271,7 @@ func (l *link) fill() (p *packet, wait time.Duration) {
 			wait = left
 			break
 		}
-		if !p.isEmpty() && !sharePacket(p.messages[0], m) {
+		if !p.isEmpty() && !l.canFollow(p.messages[len(p.messages)-1], m) {
 			break
 		}
 		p.messages = append(p.messages, l.take(0))
@@ -256,8 +288,10 @@ func (l *link) fill() (p *packet, wait time.Duration) {
 	return p, wait
 }
 
-func sharePacket(a, b wire.Message) bool {
-	return a.Incarnation == b.Incarnation && a.Addressee == b.Addressee
+// canFollow reports whether b can come after a in one packet.
+func (l *link) canFollow(a, b wire.Message) bool {
+	hasGap := l.n.connections != nil && b.Position != a.Position.Next()
+	return !hasGap && a.Incarnation == b.Incarnation && a.Addressee == b.Addressee
 }
 
 // encode returns the text of a packet, with the present stamps.
@@ -268,11 +302,23 @@ func (l *link) encode(p *packet) []byte {
 	if len(p.messages) > 0 {
 		h.Addressee, incarnation = p.messages[0].Addressee, p.messages[0].Incarnation
 	}
+	h.First = l.firstPosition(p)
 	head := wire.Head{From: l.n.c.Self, Incarnation: incarnation, Number: s.Number, Link: h}
 	if !l.n.c.Roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
 		head.Stamps = l.n.c.Roster.Tell(l.to)
 	}
 	return l.codec.Encode(head, slices.Concat(p.messages, p.answers)...)
+}
+
+// firstPosition returns that of the first message that is neither sent nor lost.
+func (l *link) firstPosition(p *packet) breaks.Position {
+	switch {
+	case len(p.messages) > 0:
+		return p.messages[0].Position
+	case len(l.waiting) > 0:
+		return l.waiting[0].Position
+	}
+	return l.position
 }
 
 // sent records the result of sending a packet, and reports whether to continue with the next one.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/delivery"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
@@ -33,6 +34,9 @@ type Config struct {
 	Cluster   string
 	Transport Transport
 	Peers     map[model.ID]string
+
+	DisconnectAfter time.Duration            // positive
+	IsCut           func(peer model.ID) bool // whether an injected partition separates the node from a peer now
 
 	Dialect wire.Dialect
 	Members int      // the number of agents that nodes run
@@ -69,6 +73,9 @@ type Net struct {
 	births    births
 	receiving sync.RWMutex // is read-locked while a packet is received
 
+	connections *connections // nil unless an agent of the system has the method Disconnected
+	listens     bool         // this agent has it
+
 	incarnation int
 	loaded      []byte    // what Load has found after the roster, until Restore
 	seal        []byte    // the encoded seal that each write contains; nil: none
@@ -90,6 +97,10 @@ func New(c Config) *Net {
 	for i, p := range c.Players {
 		n.outlets = append(n.outlets, newOutlet(n, model.ID(c.Members+1+i), p))
 	}
+	if call.HasNotices(c.System) {
+		n.listens = model.Notice.Concerns(c.System, c.Self)
+		n.connections = newConnections(n)
+	}
 	return n
 }
 
@@ -109,6 +120,9 @@ func (n *Net) Run() {
 			sending.Go(o.run)
 		}
 	}
+	if n.connections != nil {
+		sending.Go(n.connections.watch)
+	}
 	<-n.c.Killed.Done()
 	sending.Wait()
 	for _, o := range n.outlets {
@@ -124,7 +138,12 @@ func (n *Net) Run() {
 // Begin begins an incarnation of the agent.
 func (n *Net) Begin(incarnation int) {
 	n.incarnation = incarnation
-	n.births.begin(&n.c, incarnation, int(time.Now().UnixNano()))
+	now := int(time.Now().UnixNano())
+	if n.connections != nil {
+		n.connections.begin(incarnation, now)
+	} else {
+		n.births.begin(&n.c, incarnation, now)
+	}
 	runs := n.Runs()
 	isRestart := runs != nil && runs.isRestart // the peers send in vain until they hear of it
 	if isRestart || n.c.Dialect.Version != 0 {
@@ -143,7 +162,19 @@ func (n *Net) run() delivery.Run {
 }
 
 // Runs returns what the node knows now of the runs of all agents. It is nil except on tcp.
-func (n *Net) Runs() *Runs { return n.births.load() }
+func (n *Net) Runs() *Runs {
+	if n.connections != nil {
+		return n.connections.load()
+	}
+	return n.births.load()
+}
+
+// Announce follows each commit of steps, before their messages are sent.
+func (n *Net) Announce() {
+	if n.connections != nil {
+		n.connections.announce()
+	}
+}
 
 // Clear drops what the agent has sent, and its seal. Begin and a write must follow.
 func (n *Net) Clear() {
@@ -169,6 +200,13 @@ func (n *Net) Send(m wire.Message) {
 		n.outlets[int(m.To)-n.c.Members-1].deliver(m)
 	default:
 		n.linkTo(m.To).deliver(m)
+	}
+}
+
+// Lose takes the place of Send for a message to a peer that an injected fault loses.
+func (n *Net) Lose(m wire.Message) {
+	if n.connections != nil {
+		n.linkTo(m.To).skip(m)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/breaks"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
@@ -60,17 +61,31 @@ func (o *outlet) deliver(m wire.Message) {
 		return
 	}
 	o.insert(len(o.waiting), m)
-	o.drop(o.trim(), "too many wait")
+	o.dropOn(m.Position.Connection, o.trim(), "too many wait")
 	timers.Wake(o.wake)
 }
 
 // drop counts and reports lost messages or results. The caller holds the lock.
 func (o *outlet) drop(count int, why string) {
 	if count > 0 {
-		o.calls.Dropped += count
-		o.log.PrintOnce(o.name, "messages to %s, or its answers, are dropped: %s", o.name, why)
+		o.logDrop(count, why)
 		o.n.c.Reports.CheckLoss(fmt.Sprintf("a call for %s was dropped or cancelled", o.name))
 	}
+}
+
+func (o *outlet) logDrop(count int, why string) {
+	o.calls.Dropped += count
+	o.log.PrintOnce(o.name, "messages to %s, or its answers, are dropped: %s", o.name, why)
+}
+
+// dropOn is drop for an agent that goes on. If it has the method Disconnected, a connection breaks.
+func (o *outlet) dropOn(connection breaks.Number, count int, why string) {
+	if count == 0 || !o.n.listens {
+		o.drop(count, why)
+		return
+	}
+	o.logDrop(count, why)
+	o.n.connections.lose(o.to, connection)
 }
 
 // clear drops the waiting messages, and the results of all calls so far.
@@ -87,6 +102,7 @@ func (o *outlet) clear(why string) {
 // run makes one call after another, until the node stops.
 func (o *outlet) run() {
 	ctx := o.n.c.Stopping
+	pause := minPause
 	for ctx.Err() == nil {
 		m, generation, ok := o.next()
 		if !ok {
@@ -100,7 +116,13 @@ func (o *outlet) run() {
 		if err != nil && ctx.Err() != nil { // it stays open, so clear reports it
 			return
 		}
-		o.finish(generation, replies, err)
+		o.finish(generation, m.Position.Connection, replies, err)
+		if err == nil || !o.n.listens {
+			pause = minPause
+			continue
+		}
+		timers.Sleep(ctx, pause, nil) // the agent can repeat its message as soon as it is told
+		pause = min(2*pause, MaxPause)
 	}
 }
 
@@ -108,6 +130,10 @@ func (o *outlet) run() {
 func (o *outlet) next() (m wire.Message, generation int, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	for o.n.listens && len(o.waiting) > 0 && o.waiting[0].Position.Connection != o.n.Runs().ends[o.to-1].Number {
+		o.take(0)
+		o.logDrop(1, "their connection has broken")
+	}
 	if len(o.waiting) == 0 {
 		return m, 0, false
 	}
@@ -135,7 +161,7 @@ func (o *outlet) call(ctx context.Context, m wire.Message) (events []Event, err 
 }
 
 // finish ends a call, and passes its results to the agent.
-func (o *outlet) finish(generation int, replies []Event, err error) {
+func (o *outlet) finish(generation int, connection breaks.Number, replies []Event, err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if generation != o.generation {
@@ -145,18 +171,28 @@ func (o *outlet) finish(generation int, replies []Event, err error) {
 	if err != nil {
 		o.calls.Failed++
 		o.log.PrintOnce(o.name, "a call for %s has failed: %v", o.name, err)
-		o.n.c.Reports.CheckLoss(fmt.Sprintf("a call for %s has failed", o.name))
+		if o.n.listens {
+			o.n.connections.lose(o.to, connection)
+		} else {
+			o.n.c.Reports.CheckLoss(fmt.Sprintf("a call for %s has failed", o.name))
+		}
 	}
+	// With this lock, the loop sees a break before the results that follow a loss.
+	o.n.Inbox.mu.Lock()
+	defer o.n.Inbox.mu.Unlock()
 	for _, e := range replies {
-		e.Done = func(refusal error) { o.settle(generation, refusal) }
-		displaced := o.n.Inbox.add(e)
+		if o.n.listens {
+			e.connection = new(connection)
+		}
+		e.Done = func(refusal error) { o.settle(generation, connection, refusal) }
+		displaced := o.n.Inbox.addLocked(e)
 		o.open -= displaced
-		o.drop(displaced, "too many wait")
+		o.dropOn(connection, displaced, "too many wait")
 	}
 }
 
 // settle records that the agent has committed a result, or has refused it.
-func (o *outlet) settle(generation int, refusal error) {
+func (o *outlet) settle(generation int, connection breaks.Number, refusal error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if generation != o.generation {
@@ -164,6 +200,6 @@ func (o *outlet) settle(generation int, refusal error) {
 	}
 	o.open--
 	if refusal != nil {
-		o.drop(1, "the node serves nothing now")
+		o.dropOn(connection, 1, "the node serves nothing now")
 	}
 }

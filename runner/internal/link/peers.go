@@ -106,7 +106,7 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 		return err
 	}
 	defer answer.Body.Close()
-	reason, err := io.ReadAll(io.LimitReader(answer.Body, maxResponse))
+	reason, err := io.ReadAll(io.LimitReader(answer.Body, int64(maxResponse+p.n.sizeOfConnections())))
 	if err != nil {
 		return err
 	}
@@ -126,6 +126,9 @@ func (n *Net) Port(l net.Listener, allowHosts []string) *port.Port {
 		packet, err := io.ReadAll(r.Body)
 		if err == nil {
 			packet, got.from, err = pieces.Add(packet, authenticate)
+		}
+		if err == nil && got.from != 0 {
+			n.hearPiece(got.from)
 		}
 		if err == nil && got.from == 0 {
 			got, err = n.receive(packet, authenticate)

@@ -18,6 +18,9 @@ import (
 // ownLinkHead returns the fields that describe this node.
 func (n *Net) ownLinkHead() wire.LinkHead {
 	h := wire.LinkHead{Tick: n.c.Tick}
+	if n.connections != nil {
+		return n.connections.describe(h)
+	}
 	if known := n.births.load(); known != nil {
 		h.IsRestart, h.Births = known.isRestart, known.births
 	}
@@ -27,7 +30,13 @@ func (n *Net) ownLinkHead() wire.LinkHead {
 // meet takes what a peer says about itself, in a packet or a response.
 func (n *Net) meet(peer model.ID, h wire.LinkHead) {
 	n.c.Reports.Add(reports.Drift, unchecked.Drift(n.c.System, unchecked.Clock{Agent: n.c.Self, Tick: n.c.Tick}, unchecked.Clock{Agent: peer, Tick: h.Tick}))
-	if isClockBehind := n.births.learn(peer, h.Births); isClockBehind {
+	var isClockBehind bool
+	if n.connections != nil {
+		isClockBehind = n.connections.learn(peer, h)
+	} else {
+		isClockBehind = n.births.learn(peer, h.Births)
+	}
+	if isClockBehind {
 		n.c.Reports.CheckLoss("the clock was set back since an earlier start, so the peers have dropped messages")
 	}
 }
@@ -67,10 +76,11 @@ func (n *Net) receive(packet []byte, authenticate func(from model.ID) error) (re
 		n.Dropped.Add(int64(count))
 		return receipt{from: h.From}, nil
 	}
-	r := n.enqueue(h, received)
+	misfits := count - len(received) - len(answers)
+	r := n.enqueue(h, received, misfits)
 	if r.fate != delivery.Ignored && r.fate != delivery.Overtaken {
 		n.noteVersion(h)
-		n.Dropped.Add(int64(count - len(received) - len(answers)))
+		n.Dropped.Add(int64(misfits))
 		for _, m := range answers {
 			n.c.PassAnswer(m)
 		}
@@ -78,13 +88,24 @@ func (n *Net) receive(packet []byte, authenticate func(from model.ID) error) (re
 	return r, nil
 }
 
-// enqueue passes the messages of a packet to the inbox, and reports those that are lost.
-func (n *Net) enqueue(h wire.Head, events []Event) receipt {
+// enqueue passes the messages of a packet to the inbox, and reports those that are lost. The packet
+// had misfits more, which this version cannot take.
+func (n *Net) enqueue(h wire.Head, events []Event, misfits int) receipt {
+	connection := n.connectionOf(h)
+	for i := range events {
+		events[i].connection = connection
+	}
+	isNumbered := connection != nil && h.Link.Connections != nil
 	run := n.run()
 	sender := delivery.Sender{Number: h.Number, Previous: h.Link.Previous, IsRepeat: h.Link.IsRepeat, ToRun: h.Link.ToRun, RetriedAt: h.Link.RetriedAt}
+	n.Inbox.mu.Lock()
 	r := n.Inbox.receive(h.From, delivery.Packet{Sender: sender, Incarnation: h.Incarnation, IsBare: !h.Link.IsKnown}, run, events...)
+	if isNumbered && r.fate == delivery.Taken {
+		n.connections.receive(h.From, h.Link.First, len(events), misfits+r.displaced > 0)
+	}
+	n.Inbox.mu.Unlock()
 	if r.hasGap {
-		n.c.Reports.LogDrop("messages from agent %d have not arrived before later ones", h.From)
+		n.reportDrop("messages from agent %d have not arrived before later ones", h.From)
 	}
 	n.drop(r.displaced, h.From, tooMany)
 	switch r.fate {
@@ -110,7 +131,7 @@ const tooMany = "too many wait for this node"
 func (n *Net) drop(count int, from model.ID, why string) {
 	if count > 0 {
 		n.Dropped.Add(int64(count))
-		n.c.Reports.LogDrop("messages from agent %d are dropped: "+why, from)
+		n.reportDrop("messages from agent %d are dropped: "+why, from)
 	}
 }
 

@@ -29,8 +29,7 @@ const (
 
 func faultOf(b model.Budget) Fault { return Fault(b.String()) }
 
-// Faults returns the faults in the order of the status. No node has disconnects, but their metric
-// was released.
+// Faults returns the faults in the order of the status.
 func Faults() (faults []Fault) {
 	for _, b := range []model.Budget{model.Wipes, model.Restarts, model.Drops, model.Duplicates, model.Disconnects, model.Timeouts} {
 		faults = append(faults, faultOf(b))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/breaks"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -45,13 +46,31 @@ type LinkHead struct {
 	IsRestart bool
 	Addressee Addressee
 	Births    []int
+
+	// These are only for a system in which an agent has the method Disconnected: see package breaks.
+	DisconnectAfter time.Duration   // 0: the sender has no such system, and the head ends before it
+	Listens         bool            // its own agent has the method
+	First           breaks.Position // of the first message, or else of the next one
+	Connections     []breaks.Number // of all pairs of nodes; nil until its first step is durable
 }
+
+// Pairs returns the number of connections between so many agents.
+func Pairs(agents int) int { return agents * (agents - 1) / 2 }
 
 // Append appends the head to the stamps.
 func (h LinkHead) Append(dst []byte) []byte {
 	dst = AppendNumbers(dst, int(h.Tick), h.Previous, bit(h.IsRepeat), h.ToRun, bit(h.IsRestart))
 	dst = AppendNumbers(dst, h.Addressee.Birth, bit(h.Addressee.IsHearsay), len(h.Births))
-	return AppendNumbers(AppendNumbers(dst, h.Births...), h.RetriedAt)
+	dst = AppendNumbers(AppendNumbers(dst, h.Births...), h.RetriedAt)
+	if h.DisconnectAfter == 0 {
+		return dst
+	}
+	dst = AppendNumbers(dst, int(min(h.DisconnectAfter, MaxNumber)), bit(h.Listens))
+	dst = AppendNumbers(dst, h.First.Connection.Birth, h.First.Connection.Breaks, h.First.Index, len(h.Connections))
+	for _, n := range h.Connections {
+		dst = AppendNumbers(dst, n.Birth, n.Breaks)
+	}
+	return dst
 }
 
 // ReadLinkHead returns what follows the stamps, or the zero value.
@@ -71,7 +90,26 @@ func ReadLinkHead(stamps []byte, agents int) LinkHead {
 	if len(d.Rest) > 0 {
 		h.RetriedAt = d.Int()
 	}
+	if len(d.Rest) > 0 {
+		return h.withConnections(d, agents)
+	}
 	return h
+}
+
+// withConnections returns the head with the fields from DisconnectAfter on, if they are valid.
+func (h LinkHead) withConnections(d Decoder, agents int) LinkHead {
+	number := func() breaks.Number { return breaks.Number{Birth: d.Int(), Breaks: d.Int()} }
+	whole := h
+	whole.DisconnectAfter = time.Duration(d.Int())
+	whole.Listens = d.Int() > 0
+	whole.First = breaks.Position{Connection: number(), Index: d.Int()}
+	for range min(d.Int(), Pairs(agents)) {
+		whole.Connections = append(whole.Connections, number())
+	}
+	if d.HasFailed || whole.DisconnectAfter == 0 {
+		return h
+	}
+	return whole
 }
 
 func bit(isSet bool) int {
@@ -93,6 +131,7 @@ type Message struct {
 
 	To        model.ID
 	Addressee Addressee
+	Position  breaks.Position // only in a system with connections; the link sets its Index
 	Body      []byte
 	Due       time.Time // the link does not send it earlier
 	Request   int       // of an answer: the hash of the only request that can take it; 0: any

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/breaks"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
 )
 
@@ -24,6 +25,10 @@ func FuzzDecode(f *testing.F) {
 	f.Add(c.Encode(h, Message{Seq: 7, Index: 2, Body: []byte("a")}, Message{To: 9, Request: 5, Body: []byte("b")}))
 	h.Stamps = AppendStamps(nil, continuity.Stamp{Folder: 1, Run: 1}, continuity.Stamp{Folder: 2, Run: 2})
 	h.Link = LinkHead{Tick: 1, IsRepeat: true, Births: []int{1, 2, 3}}
+	f.Add(c.Encode(h, Message{Seq: 1}))
+	h.Link.DisconnectAfter = 5
+	h.Link.First = breaks.Position{Connection: breaks.Number{Birth: 2, Breaks: 1}, Index: 4}
+	h.Link.Connections = []breaks.Number{{Birth: 2, Breaks: 1}, {}, {Birth: 3}}
 	f.Add(c.Encode(h, Message{Seq: 1}))
 	f.Add([]byte("\x00\x10\x00\x00\x01\x00"))
 	f.Add([]byte(string(c.prefix) + "\x02\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"))
@@ -49,6 +54,26 @@ func FuzzDecode(f *testing.F) {
 			t.Errorf("%+v with %+v becomes %+v with %+v, %v", first, messages, second, again, err)
 		}
 	})
+}
+
+// A packet has its head in base64, in which a fuzzer finds little.
+func FuzzLinkHead(f *testing.F) {
+	stamps := slices.Clip(AppendStamps(nil, continuity.Stamp{}, continuity.Stamp{}))
+	f.Add(LinkHead{Births: []int{1, 2, 3}, DisconnectAfter: 5, Listens: true, Connections: make([]breaks.Number, 3)}.Append(nil))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		first := ReadLinkHead(append(stamps, text...), 3)
+		second := ReadLinkHead(first.Append(stamps), 3)
+		if first.IsKnown && !reflect.DeepEqual(first, second) {
+			t.Errorf("%+v becomes %+v", first, second)
+		}
+	})
+}
+
+func TestAHeadWithoutConnectionsIsAsInEarlierReleases(t *testing.T) {
+	h := LinkHead{Tick: 1, Previous: 2, Births: []int{3}, RetriedAt: 4, First: breaks.Position{Index: 5}}
+	if got := h.Append(nil); !bytes.Equal(got, []byte{1, 2, 0, 0, 0, 0, 0, 1, 3, 4}) {
+		t.Errorf("the head is %v", got)
+	}
 }
 
 // Pieces count only in their order, for their own packet, and from a sender that is let in.

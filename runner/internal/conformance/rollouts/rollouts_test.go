@@ -20,6 +20,7 @@ import (
 // In the random systems of this file, a client calls one of three nodes. Its request follows a route
 // through nodes and their players, and the last node answers. Each version has a field that the
 // other lacks, and sets it in some messages. A node panics if its player's answer lacks that value.
+// In some systems, both fields are optional.
 
 const (
 	members   = 3
@@ -47,10 +48,12 @@ type (
 	oldParcel struct {
 		At     progress
 		Legacy int
+		Note   int `caulk:"optional"`
 	}
 	newParcel struct {
 		At    progress
 		Extra int
+		Hint  int `caulk:"optional"`
 	}
 )
 
@@ -64,6 +67,12 @@ type hop struct {
 type route []hop
 
 func (r route) home() model.ID { return r[0].to }
+
+// forwardsOwnField reports whether the answer comes from another node, with a field that the home
+// can lack. The home skips an optional one, but in a search no client does.
+func (r route) forwardsOwnField() bool {
+	return r[len(r)-2].to != r.home() && r[len(r)-1].setsOwn != [2]bool{}
+}
 
 func randomRoute(rng *rand.Rand, home model.ID) route {
 	// Messages between two nodes rarely have such a field, or nearly all systems would be violated.
@@ -88,16 +97,20 @@ type build[M any] struct {
 	unpack  func(M) (at progress, own int)
 }
 
-func builds(routes []route) (older build[oldParcel], newer build[newParcel]) {
+func builds(routes []route, isOptional bool) (older build[oldParcel], newer build[newParcel]) {
 	older = build[oldParcel]{
 		routes: routes, version: 0,
-		pack:   func(at progress, own int) oldParcel { return oldParcel{at, own} },
-		unpack: func(p oldParcel) (progress, int) { return p.At, p.Legacy },
+		pack:   func(at progress, own int) oldParcel { return oldParcel{At: at, Legacy: own} },
+		unpack: func(p oldParcel) (progress, int) { return p.At, p.Legacy + p.Note },
 	}
 	newer = build[newParcel]{
 		routes: routes, version: 1,
-		pack:   func(at progress, own int) newParcel { return newParcel{at, own} },
-		unpack: func(p newParcel) (progress, int) { return p.At, p.Extra },
+		pack:   func(at progress, own int) newParcel { return newParcel{At: at, Extra: own} },
+		unpack: func(p newParcel) (progress, int) { return p.At, p.Extra + p.Hint },
+	}
+	if isOptional {
+		older.pack = func(at progress, own int) oldParcel { return oldParcel{At: at, Note: own} }
+		newer.pack = func(at progress, own int) newParcel { return newParcel{At: at, Hint: own} }
 	}
 	return older, newer
 }
@@ -217,20 +230,33 @@ func isKnowable(routes []route) bool {
 }
 
 func TestRandomRolloutsAgreeWithRealNodes(t *testing.T) {
+	compare(t, longtest.Scale(40, 400), false, "holds, works: true", "violated, works: false", "other-version, works: false")
+}
+
+func TestRandomRolloutsWithOptionalFields(t *testing.T) {
+	compare(t, longtest.Scale(12, 100), true, "holds, works: true")
+}
+
+// compare tries so many systems, among whose results the wanted ones must be.
+func compare(t *testing.T, systems int, isOptional bool, wanted ...string) {
 	results := map[string]int{}
-	for seed := range longtest.Scale(40, 400) {
+	for seed := range systems {
 		rng := rand.New(rand.NewPCG(uint64(seed), 0))
 		var routes []route
 		for _, i := range rng.Perm(members)[:1+rng.IntN(2)] {
 			routes = append(routes, randomRoute(rng, model.ID(i+1)))
 		}
-		older, newer := builds(routes)
+		older, newer := builds(routes, isOptional)
 		works := true
 		for upgraded := 0; works && upgraded < 1<<members; upgraded++ {
 			works = answersAll(t, older, newer, upgraded)
 		}
 
-		rollout := scenario.Rollout{Outside: []string{"gateway", "client"}, Added: []string{"newParcel.Extra"}}
+		if isOptional && !works {
+			t.Errorf("seed %d: real nodes do not skip an optional field; the routes are %v", seed, routes)
+		}
+
+		rollout := scenario.Rollout{Outside: []string{"gateway", "client"}, Added: []string{"newParcel.Extra", "newParcel.Hint"}}
 		sys, err := scenario.Rolling(older.system(), newer.system(), rollout)
 		if err != nil {
 			t.Fatal(err)
@@ -245,7 +271,7 @@ func TestRandomRolloutsAgreeWithRealNodes(t *testing.T) {
 		}
 		allowed := []string{"violated", "other-version"}
 		switch {
-		case works && isKnowable(routes):
+		case works && isKnowable(routes) && !slices.ContainsFunc(routes, route.forwardsOwnField):
 			allowed = []string{"holds"}
 		case works:
 			allowed = []string{"holds", "other-version"}
@@ -259,7 +285,7 @@ func TestRandomRolloutsAgreeWithRealNodes(t *testing.T) {
 		results[fmt.Sprint(result, ", works: ", works)]++
 	}
 	t.Log(results)
-	for _, result := range []string{"holds, works: true", "violated, works: false", "other-version, works: false"} {
+	for _, result := range wanted {
 		if results[result] == 0 {
 			t.Errorf("no system has the result %q", result)
 		}

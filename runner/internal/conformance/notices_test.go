@@ -1,0 +1,110 @@
+package conformance
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner"
+	"github.com/caulk-go/caulk/sim"
+)
+
+func TestNoticesConform(t *testing.T) {
+	options := sim.Options{Executions: longtest.Scale(100, 10_000), Duration: 3 * time.Second, Without: sim.PowerFailures}
+	dir := t.TempDir()
+	var whole, disordered atomic.Int64
+	sim.Check(t, options, func(w *sim.World) {
+		c := &cluster{outages: &outages{}, traces: traces{}, restarts: map[model.ID]int{}, wipes: map[model.ID]int{}}
+		nodes := sim.Start(w, agents, c.start)
+		c.addActions(w, nodes)
+		w.Eventually("the losses end", func() error {
+			c.outages.haveEnded = true
+			return nil
+		})
+		c.addEnding(w, nodes)
+		w.Finally("a run with only restarts reports no break", c.checkBreakReports)
+		w.Finally("the run, or else each connection, is one of the model", func() error {
+			return c.traces.inFolder(dir, func(dir string) error {
+				sys := c.reportedSystem()
+				if replay(sys, nil, dir, nil) != nil {
+					disordered.Add(1)
+					return errors.Join(replayPairs(sys, dir), checkValid(sys, dir))
+				}
+				count := whole.Add(1)
+				if count%50 != 0 { // the others test replayPairs, which is slow
+					return checkValid(sys, dir)
+				}
+				return errors.Join(replayPairs(sys, dir), checkValid(sys, dir))
+			})
+		})
+	})
+	t.Logf("of the runs in this process, %d conform as a whole, and %d only for each connection", whole.Load(), disordered.Load())
+	if most := 3 + whole.Load()/100; disordered.Load() > most {
+		t.Errorf("more than %d runs do not conform as a whole", most)
+	}
+}
+
+// outages has what breaks the connections of a cluster whose agents have the method Disconnected.
+type outages struct {
+	timeout      time.Duration
+	faults       runner.Faults
+	losesPackets bool // the broker does
+	haveEnded    bool
+}
+
+// never is a timeout that no run reaches.
+const never = time.Hour
+
+// begin makes a random system one on tcp, in which most agents have the method. It allows no
+// disconnects, so the replay has them only if a node has reported one.
+func (o *outages) begin(c *cluster) {
+	c.sys = model.System{Name: "random", Network: model.TCP, Restart: model.IDs(agents), Wipe: model.IDs(agents), Budgets: map[model.Budget]int{}}
+	listeners := pick(1, 2, agents, agents)
+	for _, rank := range rand.Perm(agents) {
+		agent := durable{volatile{seed: rand.Uint64()}}
+		node := model.Of(agent)
+		if rank < listeners {
+			node = model.Of(listener{agent})
+		}
+		c.sys.Agents = append(c.sys.Agents, node)
+	}
+	o.timeout = pick(never, time.Second, 2*time.Second)
+	if o.timeout == never || listeners == 1 { // two agents without the method would just lose messages
+		return
+	}
+	switch rand.IntN(4) {
+	case 0:
+		o.faults = runner.Faults{Drop: 0.5, Seed: rand.Uint64()}
+	case 1:
+		cut := runner.Partition{Groups: [][]model.ID{{1}, pick([]model.ID{2}, []model.ID{2, 3})}, From: time.Second}
+		cut.To = cut.From + pick(200*time.Millisecond, 1800*time.Millisecond)
+		o.faults = runner.Faults{Partitions: []runner.Partition{cut}, Epoch: time.Now()}
+	case 2:
+		o.losesPackets = true
+	}
+}
+
+func (o *outages) losesPacket() bool { return o != nil && o.losesPackets && !o.haveEnded && oneIn(8) }
+
+func (c *cluster) checkBreakReports() error {
+	isWrong := func(report string) bool {
+		return c.outages.timeout == never || flagsOf(report)[0] != "--max-disconnects"
+	}
+	if i := slices.IndexFunc(c.reports, isWrong); i >= 0 {
+		return fmt.Errorf("a node says: %s", c.reports[i])
+	}
+	return nil
+}
+
+// listener is durable with the method.
+type listener struct{ durable }
+
+func (l listener) Disconnected(s state, b model.Break) (state, []message) {
+	return l.react(s, b.Peer, note{Hops: 2, Mark: 2})
+}

@@ -1,0 +1,137 @@
+package conformance
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/stepper"
+	"github.com/caulk-go/caulk/trace/tracelog"
+)
+
+// If two connections break at nearly the same time, three nodes can see that in orders that no one
+// run of the model has, as the manual says. Each connection by itself must still have a run.
+
+// replayPairs returns an error unless each two agents have a run of the model in which they send
+// and receive what their traces say of each other.
+func replayPairs(sys *model.System, dir string) error {
+	files, err := listTraces(dir)
+	if err != nil {
+		return err
+	}
+	for _, ids := range [][2]model.ID{{1, 2}, {1, 3}, {2, 3}} {
+		pair := model.System{Name: "pair", Network: model.TCP, Restart: model.IDs(2), Budgets: sys.Budgets}
+		var ends [2]int
+		for i, id := range ids {
+			steps, err := durableSteps(files, id)
+			if err != nil {
+				return err
+			}
+			s := script{steps: steps, peer: ids[1-i], to: model.ID(2 - i)}
+			node := model.Of(s)
+			if model.Notice.Concerns(sys, id) {
+				node = model.Of(listeningScript{s})
+			}
+			pair.Agents = append(pair.Agents, node)
+			ends[i] = len(steps)
+		}
+		if err := finish(&pair, ends); err != nil {
+			return fmt.Errorf("the connection %v: %w", ids, err)
+		}
+	}
+	return nil
+}
+
+// finish searches for a state in which both scripts have ended, and nothing waits.
+func finish(pair *model.System, ends [2]int) error {
+	s, err := stepper.New(pair, 0)
+	if err != nil {
+		return err
+	}
+	start, err := s.Start()
+	if err != nil {
+		return err
+	}
+	visited := map[string]bool{}
+	for stack := []stepper.State{start}; len(stack) > 0; {
+		st := stack[len(stack)-1]
+		stack = stack[:len(stack)-1]
+		at := [2]int{s.Local(st, 1).State.(int), s.Local(st, 2).State.(int)}
+		if slices.Contains(at[:], astray) {
+			continue
+		}
+		waiting := notices(s, st)
+		if at == ends && len(waiting)+len(st.Envelopes()) == 0 {
+			return nil
+		}
+		key := fmt.Sprint(at, waiting, st.Envelopes())
+		if visited[key] {
+			continue
+		}
+		visited[key] = true
+		choices, err := s.Moves(st)
+		if err != nil {
+			return err
+		}
+		for _, c := range choices {
+			stack = append(stack, c.Next)
+		}
+	}
+	return fmt.Errorf("none of the model's %d states is its end", len(visited))
+}
+
+// script is an agent that repeats a trace. Its state is the number of steps made, or astray.
+type script struct {
+	steps    []tracelog.Step
+	peer, to model.ID // in the trace, and in the pair
+}
+
+const astray = -1
+
+type reference = model.Message[tracelog.Ref]
+
+// advance makes the next step, if it fits.
+func (s script) advance(at int, fits func(tracelog.Step) bool) (_ int, sent []reference) {
+	if at == astray || at == len(s.steps) || !fits(s.steps[at]) {
+		return astray, nil
+	}
+	for i, m := range s.steps[at].Sent {
+		if m.To == s.peer {
+			sent = append(sent, reference{To: s.to, Body: tracelog.Ref{Point: s.steps[at].Point, Index: i}})
+		}
+	}
+	return at + 1, sent
+}
+
+func (s script) isFromPeer(step tracelog.Step) bool {
+	return step.Message != nil && step.Message.From == s.peer
+}
+
+func (s script) Fresh(model.ID, []model.ID, int) (int, []reference) {
+	at, sent := s.advance(0, func(step tracelog.Step) bool { return step.Move == tracelog.Begin })
+	return max(at, 0), sent // a kill can come before that step is traced
+}
+
+func (script) Persist(at int) int { return at }
+
+func (s script) Restart(_ model.ID, _ []model.ID, _, at int) (int, []reference) {
+	return s.advance(at, func(step tracelog.Step) bool { return tracelog.First(step.Move) })
+}
+
+func (s script) Receive(at int, m reference) (int, []reference) {
+	return s.advance(at, func(step tracelog.Step) bool { return step.Move == tracelog.Deliver && *step.Message.Ref == m.Body })
+}
+
+func (s script) Actions() []model.Action[int, tracelog.Ref] {
+	return []model.Action[int, tracelog.Ref]{{Name: "other", Kind: model.Input, Do: func(at int) (int, []reference, bool) {
+		at, sent := s.advance(at, func(step tracelog.Step) bool { return !s.isFromPeer(step) && !tracelog.First(step.Move) })
+		return at, sent, at != astray
+	}}}
+}
+
+type listeningScript struct{ script }
+
+func (s listeningScript) Disconnected(at int, _ model.Break) (int, []reference) {
+	return s.advance(at, func(step tracelog.Step) bool { return step.Move == machine.NoticeMove && s.isFromPeer(step) })
+}

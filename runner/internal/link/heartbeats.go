@@ -1,0 +1,80 @@
+package link
+
+import (
+	"errors"
+	"math"
+	"time"
+
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/timers"
+)
+
+// In a system with connections, a link that has no messages sends empty packets, the heartbeats.
+// Responses are no sign of life, because they do not show that the peer's messages can arrive.
+
+const beatsPerTimeout = 4
+
+func beatTime(timeout time.Duration) time.Duration {
+	return max(timeout/beatsPerTimeout, time.Millisecond)
+}
+
+// errCut is the error for a packet that an injected partition holds back.
+var errCut = errors.New("the link is cut")
+
+// beatNow makes the link send a packet soon. It takes no lock.
+func (l *link) beatNow() {
+	l.owesBeat.Store(true)
+	timers.Wake(l.wake)
+}
+
+// beginBeat makes a heartbeat a greeting, which the link repeats until the transport accepts it.
+func (l *link) beginBeat() {
+	l.sentAt = time.Now() // a peer without an address gets no attempt
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.owesGreeting = true
+}
+
+// untilBeat returns the longest time for which the link may still send nothing.
+func (l *link) untilBeat() time.Duration {
+	if l.n.connections == nil {
+		return math.MaxInt64
+	}
+	return beatTime(l.n.Runs().ends[l.to-1].timeout) - time.Since(l.sentAt)
+}
+
+// watch breaks the connections to silent peers, until the node stops. It counts its own rounds and
+// not the time, so that a node that was paused first reads the packets that wait for it.
+func (c *connections) watch() {
+	ctx := c.n.c.Stopping
+	for {
+		timers.Sleep(ctx, beatTime(c.n.c.DisconnectAfter), nil)
+		if ctx.Err() != nil {
+			return
+		}
+		c.update(func() {
+			for _, l := range c.n.links {
+				c.missBeat(l.to)
+			}
+		})
+	}
+}
+
+func (c *connections) missBeat(peer model.ID) {
+	e := &c.ends[peer-1]
+	if !e.isNumbered() || e.IsSilent {
+		return
+	}
+	e.missedBeats++
+	if e.missedBeats > beatsPerTimeout {
+		e.decide(e.TimeOut())
+		c.budget.Silent(peer, c.n.c.DisconnectAfter)
+	}
+}
+
+// hearPiece postpones the timeout of a peer whose heartbeats wait behind a large packet.
+func (n *Net) hearPiece(from model.ID) {
+	if c := n.connections; c != nil {
+		c.update(func() { c.ends[from-1].missedBeats = 0 })
+	}
+}
