@@ -131,7 +131,7 @@ func (c *checker) unexplainedNotices(agent, peer model.ID) int {
 	}
 	restarts := len(cur.segments) - 1
 	switch {
-	case c.Sys.SlowRestarts:
+	case unchecked.AllowsSlowRestart(c.Sys, peer):
 		return count - 2*restarts - 1 // the last one need not have ended
 	case unchecked.AllowsCrash(c.Sys, peer):
 		return count - restarts - 1

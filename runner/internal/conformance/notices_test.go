@@ -36,8 +36,8 @@ func TestNoticesConform(t *testing.T) {
 					disordered.Add(1)
 					return errors.Join(replayPairs(sys, dir), checkValid(sys, dir))
 				}
-				count := whole.Add(1)
-				if count%50 != 0 { // the others test replayPairs, which is slow
+				whole.Add(1)
+				if !c.outages.testsPairs {
 					return checkValid(sys, dir)
 				}
 				return errors.Join(replayPairs(sys, dir), checkValid(sys, dir))
@@ -56,6 +56,7 @@ type outages struct {
 	faults       runner.Faults
 	losesPackets bool // the broker does
 	haveEnded    bool
+	testsPairs   bool // the run also tests replayPairs, which is slow
 }
 
 // never is a timeout that no run reaches.
@@ -74,6 +75,7 @@ func (o *outages) begin(c *cluster) {
 		}
 		c.sys.Agents = append(c.sys.Agents, node)
 	}
+	o.testsPairs = oneIn(50)
 	o.timeout = pick(never, time.Second, 2*time.Second)
 	if o.timeout == never || listeners == 1 { // two agents without the method would just lose messages
 		return

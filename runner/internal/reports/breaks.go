@@ -2,7 +2,6 @@ package reports
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
@@ -32,22 +31,17 @@ func NewBreaks(r *Reports) *Breaks {
 
 // Silent records a timeout. Only the peer's return shows whether it was down.
 func (b *Breaks) Silent(peer model.ID, timeout time.Duration) {
-	if unchecked.AllowsCrash(b.r.System, peer) || b.allowsSlowRestart(peer) {
+	if unchecked.AllowsCrash(b.r.System, peer) || unchecked.AllowsSlowRestart(b.r.System, peer) {
 		b.peers[peer-1].seemsDown = true
 		return
 	}
 	b.spend(peer, fmt.Sprintf("after a silence of %s", timeout))
 }
 
-func (b *Breaks) allowsSlowRestart(peer model.ID) bool {
-	sys := b.r.System
-	return sys.SlowRestarts && slices.Contains(slices.Concat(sys.Restart, sys.Wipe), peer)
-}
-
 // Returned records that a silent peer has been running all the time.
 func (b *Breaks) Returned(peer model.ID) {
 	if b.peers[peer-1].seemsDown {
-		b.spend(peer, "while both were running")
+		b.spend(peer, "while both were running, or before the first start of that peer")
 	}
 	b.peers[peer-1].seemsDown = false
 }
@@ -55,7 +49,7 @@ func (b *Breaks) Returned(peer model.ID) {
 // Restarted records that a peer has a new run.
 func (b *Breaks) Restarted(peer model.ID) {
 	o := &b.peers[peer-1]
-	if o.seemsDown && !b.allowsSlowRestart(peer) {
+	if o.seemsDown && !unchecked.AllowsSlowRestart(b.r.System, peer) {
 		b.spend(peer, "at both the start and the end of a slow restart")
 	}
 	o.seemsDown, o.isCut = false, false

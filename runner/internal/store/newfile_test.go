@@ -55,7 +55,7 @@ func TestANodeNoticesARunBeforeItsLock(t *testing.T) {
 
 func TestOnlyDraftsAreRemoved(t *testing.T) {
 	folder := t.TempDir()
-	for _, name := range []string{"node.db.caulk-draft-1234567", "node.db.new2", "node.db.before-3"} {
+	for _, name := range []string{"node.db.caulk-draft-1234567", "node.db.new", "node.db.new2", "node.db.before-3"} {
 		if err := os.WriteFile(filepath.Join(folder, name), nil, 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -270,8 +270,9 @@ func compare(t *testing.T, systems int, isOptional bool, wanted ...string) {
 			result = string(r.Caveats[0].Kind)
 		}
 		allowed := []string{"violated", "other-version"}
+		canLoseField := isOptional && slices.ContainsFunc(routes, route.forwardsOwnField)
 		switch {
-		case works && isKnowable(routes) && !slices.ContainsFunc(routes, route.forwardsOwnField):
+		case works && isKnowable(routes) && !canLoseField:
 			allowed = []string{"holds"}
 		case works:
 			allowed = []string{"holds", "other-version"}
