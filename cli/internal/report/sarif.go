@@ -196,8 +196,7 @@ func (s *sourceMap) lastHandler(path []trace.Step) position {
 		}
 	}
 	// A method value has no source of its own. Then any function will do, so that the log is accepted.
-	entries := append([]uintptr{reflect.ValueOf(s.algorithm.Make).Pointer()}, model.Deliver.Entries(s.sys.Agents[0], "")...)
-	return s.position(append(entries, reflect.ValueOf(model.IDs).Pointer()))
+	return s.position([]uintptr{reflect.ValueOf(s.algorithm.Make).Pointer(), reflect.ValueOf(model.IDs).Pointer()})
 }
 
 // position returns the position of the first function that is not generated.

@@ -164,7 +164,7 @@ var importsOnly = map[string][]string{
 	"explorer/internal/stateset":   {},
 	"explorer/internal/checkpoint": {"internal/sys/wholefile"},
 	"internal/sys/memory":          {},
-	"explorer/internal/local":      {"model", "internal/values/canonical", "internal/call", "explorer/internal/stateset"},
+	"explorer/internal/local":      {"model", "internal/agent/connection", "internal/values/canonical", "internal/call", "explorer/internal/stateset"},
 	"explorer/internal/reduce":     {"model", "explorer/internal/stateset", "explorer/internal/local"},
 	"explorer/internal/packed":     {"model", "internal/agent/choice", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
