@@ -106,7 +106,6 @@ func (b *boltFile) reopen(record []byte) error {
 // removeDrafts removes what killed processes have left. The file must be locked, so that no draft
 // can still be of use. One that stays only takes space.
 func (b *boltFile) removeDrafts() {
-	_ = os.Remove(b.name + ".new") // that of an earlier release
 	folder := filepath.Dir(b.name)
 	entries, _ := os.ReadDir(folder)
 	for _, e := range entries {

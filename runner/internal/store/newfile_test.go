@@ -62,7 +62,7 @@ func TestOnlyDraftsAreRemoved(t *testing.T) {
 	}
 	mustSave(t, fileIn(t, folder), "record")
 	left, err := os.ReadDir(folder)
-	if got := fmt.Sprint(left); err != nil || got != "[- node.db - node.db.before-3 - node.db.new2]" {
+	if got := fmt.Sprint(left); err != nil || got != "[- node.db - node.db.before-3 - node.db.new - node.db.new2]" {
 		t.Errorf("the folder has %s (%v)", got, err)
 	}
 }
