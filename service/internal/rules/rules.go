@@ -1,5 +1,8 @@
-// Package rules defines what can happen in a test of a service: which moves are possible in a state, and
-// what they do. It follows docs/reference/service-rules.md. It knows no property, no bound and no strategy: a rule holds whatever it costs.
+// Package rules defines what can happen in a test of a service: which moves are possible in a
+// state, and what they do. It follows docs/reference/service-rules.md. It knows no property, no
+// bound and no strategy: a rule holds whatever it costs.
+//
+// README.md in this directory defines the terms, and lists the invariants of [State].
 package rules
 
 import (

@@ -9,49 +9,106 @@ import (
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 
-// State is the state of a test between two moves. States share their slices, except Processes and
-// Jobs.
+// State is the state of a test between two moves. README.md lists its invariants. Each state owns
+// its Processes and Jobs. It shares all other slices with other states, including those inside a
+// Process, so clone them before you write to them.
 type State struct {
-	Now       time.Duration
-	Data      []*fake.Data // of each fake
+	// Now is the simulated time since the start of the test.
+	Now time.Duration
+
+	// Data holds the data of each fake. Change it only with setData.
+	Data []*fake.Data
+
+	// Processes holds the state of each process. A process keeps its index when it restarts.
 	Processes []Process
-	Jobs      []Job
-	Strays    []Stray   // the oldest first
-	Messages  []Message // the hidden ones, by fake and number
-	Returns   Returns
-	Outages   Outages
-	Used      Faults
-	Preempted int // the number of preemptions
-	Pause     Pause
-	Failure   *process.Failure // or nil; there are no moves after it
 
-	// The rest changes no move.
-	Abandoned int   // the number of the next stray
-	Met       Cases // on the way to this state
+	// Jobs holds the state of each job, in the order of Test.Jobs.
+	Jobs []Job
 
-	Restarted []*history.Node // the histories in which a New has failed in the last move, and was started again
+	// Strays are the calls that have no caller but can still take effect, the oldest first.
+	Strays []Stray
+
+	// Messages are the messages that queues hide from receivers, sorted by fake and number.
+	Messages []Message
+
+	// Returns counts how often hidden messages have become visible since a queue last shrank.
+	Returns Returns
+
+	// Outages are the lasting failures of fakes, in which further calls can fail at no cost.
+	Outages Outages
+
+	// Used counts the faults so far. A whole outage counts as one.
+	Used Faults
+
+	// Preempted counts the choices so far that were charged to Test.Preemptions.
+	Preempted int
+
+	// Pause says how long the test has been quiet, and whether it has ended.
+	Pause Pause
+
+	// Failure is the first failure of the execution, or nil. A state with a failure has no moves.
+	Failure *process.Failure
+
+	// Abandoned counts all strays so far, so it is the Number of the next one. Like the fields
+	// below, it does not affect what can happen next.
+	Abandoned int
+
+	// Met records which of the Cases have occurred on the way to this state.
+	Met Cases
+
+	// Restarted holds the final history of each process that the last move restarted because its
+	// New had failed.
+	Restarted []*history.Node
 }
 
-// Cases is a set of rules that few executions need.
+// Cases is a bit set of uncommon events in an execution. The search and the verdict read it to
+// learn which special rules and assumptions have been applied.
 type Cases uint16
 
-// The cases.
+// These are the events that Cases can contain.
 const (
-	FailureWithoutFault Cases = 1 << iota // a job or a New has failed, and no fault of its process explains it
-	RetriedConflict                       // a job has been repeated after ErrConflict
-	CrashChangedData                      // by the function of OnCrash
-	LoopParked                            // a loop has been held in a call while time passed
-	PauseCut                              // a loop that cannot be parked has ended a pause early
-	MutexStoppedClock                     // time has passed while a goroutine waited for a mutex
-	BackedOff                             // a job has had to wait after many conflicts
-	StrayDropped                          // by the end of its session
-	StrayExpired                          // see Assumptions.RequestLifetime
-	TriesUsedUp                           // a job or the messages have had as many early tries as Assumptions.ExtraTries allows
-	WaiterDropped                         // a write has lost its caller after it has waited at its fake
-	NewRestarted                          // a process has started again because its New has failed
+	// FailureWithoutFault means that a job or a New has failed, and no fault in its own process
+	// explains that.
+	FailureWithoutFault Cases = 1 << iota
+
+	// RetriedConflict means that a job has become due again because it failed after ErrConflict.
+	RetriedConflict
+
+	// CrashChangedData means that the OnCrash function of a fake has changed its data.
+	CrashChangedData
+
+	// LoopParked means that a polling loop has used up its turns, so its call was left open.
+	LoopParked
+
+	// PauseCut means that the clock has stopped before the end of a Wait, because a loop seemed to
+	// start a goroutine for each call. Parking cannot stop such a loop.
+	PauseCut
+
+	// MutexStoppedClock means that time had to pass while a goroutine was waiting for a mutex.
+	MutexStoppedClock
+
+	// BackedOff means that a job has had to wait after many conflicts in a row.
+	BackedOff
+
+	// StrayDropped means that a request in flight was dropped because its session had ended.
+	StrayDropped
+
+	// StrayExpired means that a request in flight was dropped after Assumptions.RequestLifetime.
+	StrayExpired
+
+	// TriesUsedUp means that a job has had all the extra tries, or the messages all the early
+	// returns, that Assumptions.ExtraTries allows.
+	TriesUsedUp
+
+	// WaiterDropped means that a write lost its caller after it had waited at its fake, and was
+	// dropped instead of staying in flight.
+	WaiterDropped
+
+	// NewRestarted means that a process has started again because its New had failed.
+	NewRestarted
 )
 
-// Clone returns a copy.
+// Clone returns a copy of s that has its own Processes and Jobs, and shares all other slices.
 func (s *State) Clone() *State { return s.copyTo(&State{}) }
 
 func (s *State) copyTo(spare *State) *State {
@@ -78,7 +135,9 @@ func (s *State) violate(property, reason string) {
 	s.fail(&process.Failure{Property: property, Reason: reason})
 }
 
-// setData sets the data of a fake, or fails.
+// setData stores the data of an outcome in the fake with the given index, or records the failure of
+// the outcome. If the data changes, it updates the hidden messages, and no loop counts as idle any
+// longer.
 func (s *State) setData(index int, o history.Outcome) {
 	s.fail(o.Failure)
 	before := s.Data[index]
@@ -94,27 +153,58 @@ func (s *State) setData(index int, o history.Outcome) {
 
 // Process is the state of a process.
 type Process struct {
+	// Node is the history of the process since its last start, with the resulting status.
 	*history.Node
-	Life   int    // the number of its earlier starts
-	Marks  []Mark // of those calls that have one, by ID
-	Loops  []Loop // during a pause
-	Queues uint64 // a bit for each fake from which the goroutines of New have received
-	Held   bool   // time does not wait for its next step
-	Owed   Owed   // if its New fails; Nothing once that has returned
+
+	// Life counts the earlier starts of the process.
+	Life int
+
+	// Marks holds the marks that are not empty, sorted by Call.ID. Change it only with setMark.
+	Marks []Mark
+
+	// Loops counts, for each job and method, how often the process has woken up with a call during
+	// the current pause.
+	Loops []Loop
+
+	// Queues has bit i set if a goroutine of New has called Receive on fake i.
+	Queues uint64
+
+	// Held is true if a Hold delays the whole process: time can pass before its next step.
+	Held bool
+
+	// Owed says whether and when the process starts again if its New fails. It is Nothing once New
+	// has returned.
+	Owed Owed
 }
 
-// Mark is what has happened to an open call, or to the end of an open session.
+// Mark records the progress of a call, which its process cannot see. The call is either open, or
+// the one that will end an open session.
 type Mark struct {
-	Call    *process.Call
-	Answer  *fake.Answer // nil until its effect
-	Begun   bool         // it has had a part of its effect, and continues
-	Arrived bool         // it has waited at its fake while time passed, so it cannot become a stray
-	Parked  bool         // it is a turn of a loop that has waited while time passed, so its deadline does not count
-	Held    bool         // time waits neither for its effect nor for its answer
-	Lost    bool         // it is the end of a session that the server has ended
+	// Call is the call that the mark describes.
+	Call *process.Call
+
+	// Answer is the result that waits for the caller. It is nil until the effect is complete.
+	Answer *fake.Answer
+
+	// Begun is true if the call has had a part of its effect, and needs another Effect.
+	Begun bool
+
+	// Arrived is true if the call has waited at its fake while time passed. If it then loses its
+	// caller, it is dropped, unless it is remote.
+	Arrived bool
+
+	// Parked is true if the call was left open during a Wait, to skip iterations of a polling loop.
+	// That delay is artificial, so the call can take effect even after its deadline.
+	Parked bool
+
+	// Held is true if a Hold delays the call: time can pass before its effect and its answer.
+	Held bool
+
+	// Lost is true if Call is the end of a session that the server has dropped in a Disconnect.
+	Lost bool
 }
 
-// Mark returns the mark of an open call.
+// Mark returns the mark of c. If c has none, it returns an empty mark, in which only Call is set.
 func (p *Process) Mark(c *process.Call) Mark {
 	for _, m := range p.Marks {
 		if m.Call == c {
@@ -124,6 +214,8 @@ func (p *Process) Mark(c *process.Call) Mark {
 	return Mark{Call: c}
 }
 
+// setMark replaces the mark of m.Call, or removes it if m is empty. It builds a new slice, because
+// other states share the old one.
 func (p *Process) setMark(m Mark) {
 	var marks []Mark
 	for _, other := range p.Marks {
