@@ -22,7 +22,8 @@ type Disk struct {
 	// LostNames makes a new name durable only by a sync of its folder, which is all that POSIX promises.
 	LostNames bool
 
-	// SyncsWholeWrites makes a sync of a range cover all of each write that touches the range. Plans before version 3 need that.
+	// SyncsWholeWrites makes a sync of a range cover all of each write that touches the range.
+	// See legacy.Behaviours.WideSyncs.
 	SyncsWholeWrites bool
 
 	inodes  uint64

@@ -13,7 +13,7 @@ import (
 
 // Drive calls a function as the driver of a new bubble. That function must call Run.
 func (k *Kernel) Drive(t *testing.T, seed uint64, drive func()) {
-	p := bubble.Processes{Hook: k.hook, IsFine: !k.IsV1, Memory: k.Memory, Stack: firstStack}
+	p := bubble.Processes{Hook: k.hook, IsFine: !k.Legacy.CoarseEvents, Memory: k.Memory, Stack: firstStack}
 	if k.Variables != nil {
 		p.Semaphore, p.Frozen = k.semaphore, k.Variables.Code // a goroutine from the program's own initialization would see a node's variables
 	}
@@ -54,7 +54,7 @@ func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 	case e.Op == "Atomic":
 		isFrequent := k.countAtomic(t, s)
 		isPoint = isPoint && !isFrequent
-	case !s.isPart && (!s.isInTrie || k.IsV1):
+	case !s.isPart && (!s.isInTrie || k.Legacy.CountsTrieOperations):
 		k.countEvents(t, 1)
 	}
 	if isPoint {
@@ -86,7 +86,7 @@ func (k *Kernel) special(e *bubble.Event, s *Site, isChecked bool) (result uint6
 	case "select":
 		return randomBit(e.N, k.Draw(stream)), true
 	case "range":
-		if isChecked || k.IsV1 {
+		if isChecked || k.Legacy.DrawsForEveryRange {
 			return k.randomOrder(e.N, k.Draw(stream)), isChecked
 		}
 	case "Gosched":
@@ -194,7 +194,7 @@ func (k *Kernel) randomOrder(keys, random uint64) uint64 {
 	switch {
 	case keys <= 8:
 		return random & 0x7777_7777
-	case k.IsV1:
+	case k.Legacy.FourMapOrders:
 		return random % 4
 	}
 	return random

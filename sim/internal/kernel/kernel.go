@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/harness/bubble"
+	"github.com/caulk-go/caulk/sim/internal/legacy"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/variables"
 )
@@ -57,8 +58,7 @@ type Kernel struct {
 	Trace   Trace
 	Outputs Trace // has entries only if the Trace has
 	Work    int64 // see the costs below
-	IsV1    bool  // see plan.Plan.IsV1
-	IsV2    bool  // see plan.Plan.IsV2
+	Legacy  legacy.Behaviours
 
 	Variables   *variables.Set // of which each process has its own; can be nil
 	Memory      uint64         // the limit of the live heap, in bytes
@@ -133,9 +133,6 @@ func New(host Host, seed uint64, noise plan.Noise, sites *Sites) *Kernel {
 	k.locks.orphans = map[mutex]*Process{}
 	return k
 }
-
-// IsBeforeV3 reports whether the plan has one of the first two formats, whose system calls keep the answers that they had then.
-func (k *Kernel) IsBeforeV3() bool { return k.IsV1 || k.IsV2 }
 
 // NewProcess returns a process without goroutines. Its clock is fast by some parts per million.
 func (k *Kernel) NewProcess(machine int, drift int64) *Process {

@@ -26,7 +26,7 @@ func (k *Kernel) checkLimits(t *task) bool {
 		k.second = second{k.activity(), k.now + time.Second}
 	}
 	switch {
-	case k.activity()-k.second.before > maxActivity && !k.IsV1:
+	case k.activity()-k.second.before > maxActivity && !k.Legacy.UnlimitedActivity:
 		k.host.Refuse(t.process, "an execution makes almost no progress, with millions of wake-ups or packets in one simulated second: "+
 			"look for a sleep without a unit, or for messages that multiply", t.thread.Stack())
 	case bubble.LiveHeap() > k.Memory:

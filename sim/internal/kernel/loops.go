@@ -37,8 +37,8 @@ type schedule struct {
 }
 
 var (
-	operationSchedule   = schedule{shortRounds: 100, doubleAfter: 20, maxRounds: 470}
-	operationScheduleV1 = schedule{shortRounds: 100, doubleAfter: 1, maxRounds: 200}
+	operationSchedule = schedule{shortRounds: 100, doubleAfter: 20, maxRounds: 470}
+	steepSchedule     = schedule{shortRounds: 100, doubleAfter: 1, maxRounds: 200}
 
 	// A function of sync/atomic is a single instruction, and ordinary computations call one for each byte or element.
 	atomicSchedule = schedule{shortRounds: 2000, doubleAfter: 2000, maxRounds: 22_000}
@@ -75,8 +75,8 @@ func (k *Kernel) countEvents(t *task, n int) {
 		return
 	}
 	k.Work += roundEvents
-	if k.IsV1 {
-		k.endRound(t, c, operationScheduleV1)
+	if k.Legacy.SteepLoopHolds {
+		k.endRound(t, c, steepSchedule)
 	} else {
 		k.endRound(t, c, operationSchedule)
 	}
@@ -87,7 +87,7 @@ func (k *Kernel) countEvents(t *task, n int) {
 // Only a call that is counted is progress for Watch. A loop around one that a library makes would otherwise never be noticed.
 func (k *Kernel) countAtomic(t *task, s *Site) (isFrequent bool) {
 	k.progress++
-	if k.IsV2 {
+	if k.Legacy.UnlimitedAtomics {
 		k.countEvents(t, 1)
 		return false
 	}

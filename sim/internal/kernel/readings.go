@@ -22,7 +22,7 @@ type Readings struct {
 // Tick advances all clocks by a nanosecond, so that a program never measures that a change of its disk has taken no time. Timers are
 // not affected, so those that were due together still race. Nothing else ticks, because tests can compare times exactly.
 func (k *Kernel) Tick() {
-	if !k.IsV1 {
+	if !k.Legacy.NoDiskTicks {
 		k.ticks++
 	}
 }
@@ -34,7 +34,7 @@ const (
 
 // PowerOff makes Monotonic begin again with the next process of a machine. The readings in a time.Time go on: a program cannot store
 // them, but a test can compare those of different processes.
-func (k *Kernel) PowerOff(machine int) { k.isOff[machine] = !k.IsBeforeV3() }
+func (k *Kernel) PowerOff(machine int) { k.isOff[machine] = !k.Legacy.KeepsUptime }
 
 func (k *Kernel) powerOn(machine int, drift int64) {
 	if k.isOff[machine] {
@@ -47,7 +47,7 @@ func (k *Kernel) powerOn(machine int, drift int64) {
 // Read implements bubble.Clocks.
 func (k *Kernel) Read(node *bubble.Node, local int64) (wall, monotonic int64) {
 	local += k.ticks
-	if !k.IsV1 {
+	if !k.Legacy.NoMonotonicReading {
 		monotonic = local - Epoch.UnixNano() + int64(uptime)
 	}
 	return local + int64(k.Wall[k.processes[node.ID].Machine]), monotonic

@@ -50,7 +50,7 @@ func (k *Kernel) Yield() {
 func (k *Kernel) preempt(at Point) {
 	k.switches-- // more points must not bring an execution closer to maxSwitches
 	p, lag := k.current.process, k.noise.Lag
-	isLimited := at.IsAtomic && !k.IsV2
+	isLimited := at.IsAtomic && !k.Legacy.UnlimitedAtomics
 	if isLimited && k.now < p.onTimeUntil {
 		lag = 0
 	}

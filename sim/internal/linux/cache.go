@@ -62,7 +62,7 @@ func (c *cache) Write(p []byte, offset int64) {
 // Truncate implements disk.Mirror.
 func (c *cache) Truncate(size int64) {
 	c.check(syscall.Ftruncate(c.fd, size))
-	if c.system.Kernel.IsV1 { // there are zeros beyond the end
+	if c.system.Kernel.Legacy.ZerosBeyondMappedEnd {
 		c.check(syscall.Ftruncate(c.fd, max(size, 1<<40)))
 	}
 }

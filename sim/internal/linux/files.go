@@ -55,7 +55,7 @@ func (c call) diskError(access plan.Access, f *openFile) syscall.Errno {
 func (c call) chance() uint64 { return c.Kernel.Next(errorStream + uint64(c.process.Machine)) }
 
 func (c call) isMisaligned(d *descriptor, p []byte, offset int64) bool {
-	return d.flags&syscall.O_DIRECT != 0 && (offset|int64(len(p)))%disk.Sector != 0 && !c.Kernel.IsV1
+	return d.flags&syscall.O_DIRECT != 0 && (offset|int64(len(p)))%disk.Sector != 0 && !c.Kernel.Legacy.UnalignedDirectIO
 }
 
 func pread(c call, d *descriptor, offset int64) (int, syscall.Errno) {
@@ -231,11 +231,11 @@ func resize(inode *disk.Inode, size int64) syscall.Errno {
 func fallocate(c call, d *descriptor) (int, syscall.Errno) {
 	const keepSize, punchHole = 1, 2
 	mode, s := c.Args[1], span{int64(c.Args[2]), int64(c.Args[2] + c.Args[3])}
-	punches := mode == keepSize|punchHole && !c.Kernel.IsV1
+	punches := mode == keepSize|punchHole && !c.Kernel.Legacy.BasicFallocate
 	switch {
 	case mode > keepSize && !punches:
 		return c.lacks("a mode of fallocate", syscall.EOPNOTSUPP)
-	case (s.start < 0 || s.isEmpty()) && !c.Kernel.IsV1:
+	case (s.start < 0 || s.isEmpty()) && !c.Kernel.Legacy.BasicFallocate:
 		return 0, syscall.EINVAL
 	}
 	if mode != keepSize && !c.beginWrite(d) {
@@ -269,7 +269,7 @@ func fchmod(c call, d *descriptor) (int, syscall.Errno) {
 // list returns the names in a folder. As on ext4, their order is that of a hash, which differs between disks.
 func (c call) list(folder *disk.Inode) []string {
 	names := folder.Names()
-	if !c.Kernel.IsV1 {
+	if !c.Kernel.Legacy.SortedFolders {
 		key := kernel.Mix(c.Seed, uint64(c.process.Machine))
 		slices.SortFunc(names, func(a, b string) int {
 			return cmp.Compare(kernel.Mix(key, kernel.Hash(a)), kernel.Mix(key, kernel.Hash(b)))
@@ -284,7 +284,7 @@ func getdents(c call, d *descriptor) (int, syscall.Errno) {
 	if !d.inode.Mode.IsDir() {
 		return 0, syscall.ENOTDIR
 	}
-	if d.inode.Links == 0 && !c.Kernel.IsBeforeV3() {
+	if d.inode.Links == 0 && !c.Kernel.Legacy.ListsRemovedFolders {
 		return 0, syscall.ENOENT
 	}
 	if d.offset == 0 {

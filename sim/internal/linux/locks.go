@@ -119,7 +119,7 @@ func (c call) lockRange(d *descriptor) syscall.Errno {
 		if i := slices.IndexFunc(c.locks, l.conflictsWith); i >= 0 {
 			*request = c.locks[i].describe()
 		}
-	case request.Type == syscall.F_UNLCK || c.Kernel.IsV1:
+	case request.Type == syscall.F_UNLCK || c.Kernel.Legacy.NoRecordLocks:
 		c.unlock(l)
 	case l.isExclusive && !d.canWrite() || !l.isExclusive && !d.canRead():
 		return syscall.EBADF

@@ -217,11 +217,11 @@ func renameat(c call, from name) (int, syscall.Errno) {
 	return 0, from.folder.Rename(from.text, to.folder, to.text)
 }
 
-// checkRename returns the errors of a rename that plans before version 3 do not have.
+// checkRename returns the error of a rename whose new name needs space, or wrongly ends in a slash.
 func (c call) checkRename(from, to name) syscall.Errno {
 	moved, errno := from.folder.Find(from.text, false)
 	switch {
-	case errno != 0 || c.Kernel.IsBeforeV3():
+	case errno != 0 || c.Kernel.Legacy.LenientRename:
 		return 0
 	case !moved.Mode.IsDir() && strings.HasSuffix(to.text, "/"):
 		return syscall.ENOTDIR
@@ -261,7 +261,7 @@ func symlinkat(c call) (int, syscall.Errno) {
 }
 
 func readlinkat(c call, n name) (int, syscall.Errno) {
-	if n.text == "/proc/self/exe" && !c.Kernel.IsV1 {
+	if n.text == "/proc/self/exe" && !c.Kernel.Legacy.NoExecutableLink {
 		return copy(c.Bytes(2), "/usr/bin/server"), 0
 	}
 	inode, errno := c.find(n, false)
@@ -359,7 +359,7 @@ func (c call) enter(folder *disk.Inode) syscall.Errno {
 }
 
 func statfs(c call) (int, syscall.Errno) {
-	if _, errno := c.find(c.named(c.Text(0)), true); errno != 0 && !c.Kernel.IsV1 {
+	if _, errno := c.find(c.named(c.Text(0)), true); errno != 0 && !c.Kernel.Legacy.StatfsIgnoresPath {
 		return 0, errno
 	}
 	return fstatfs(c, nil)

@@ -39,9 +39,9 @@ func setsockopt(c call, d *descriptor) (int, syscall.Errno) {
 	case option{syscall.SOL_SOCKET, syscall.SO_LINGER}:
 		s.Abortive = value != 0 && len(raw) == 8 && binary.NativeEndian.Uint32(raw[4:]) == 0
 	case option{syscall.SOL_SOCKET, soReusePort}:
-		s.SharesPort = value != 0 && !c.Kernel.IsV1
+		s.SharesPort = value != 0 && !c.Kernel.Legacy.IgnoresReusePort
 	case option{syscall.SOL_SOCKET, syscall.SO_REUSEADDR}:
-		s.ReusesAddress = value != 0 && !s.IsStream && !c.Kernel.IsBeforeV3()
+		s.ReusesAddress = value != 0 && !s.IsStream && !c.Kernel.Legacy.IgnoresReuseAddress
 	case option{syscall.IPPROTO_TCP, tcpUserTimeout}:
 		s.UserTimeout = time.Duration(max(value, 0)) * time.Millisecond
 	case option{syscall.SOL_SOCKET, syscall.SO_KEEPALIVE}:
@@ -59,11 +59,11 @@ func setsockopt(c call, d *descriptor) (int, syscall.Errno) {
 	}
 	isTooLarge := max(keepAlive.Idle, keepAlive.Interval) > longestKeepAlive || keepAlive.Count > mostProbes
 	switch {
-	case isTooLarge && !c.Kernel.IsBeforeV3():
+	case isTooLarge && !c.Kernel.Legacy.UnlimitedKeepAlive:
 		return 0, syscall.EINVAL
 	case keepAlive.Idle <= 0 || keepAlive.Interval <= 0 || keepAlive.Count <= 0:
 		return 0, syscall.EINVAL
-	case o.level == syscall.IPPROTO_UDP && !c.Kernel.IsV1:
+	case o.level == syscall.IPPROTO_UDP && !c.Kernel.Legacy.AcceptsUDPOffloads:
 		return c.lacks("offloads of UDP", syscall.ENOPROTOOPT)
 	case keepAlive != s.KeepAlive:
 		s.SetKeepAlive(keepAlive)
@@ -78,7 +78,7 @@ func setsockopt(c call, d *descriptor) (int, syscall.Errno) {
 func getsockopt(c call, d *descriptor) (int, syscall.Errno) {
 	o, s := option{c.Args[1], c.Args[2]}, d.socket
 	var value any = d.options[o]
-	if o == (option{syscall.SOL_SOCKET, syscall.SO_ACCEPTCONN}) && s.IsListening() && !c.Kernel.IsBeforeV3() {
+	if o == (option{syscall.SOL_SOCKET, syscall.SO_ACCEPTCONN}) && s.IsListening() && !c.Kernel.Legacy.NoAcceptConn {
 		value = int32(1)
 	}
 	switch o {
@@ -100,7 +100,7 @@ func getsockopt(c call, d *descriptor) (int, syscall.Errno) {
 	case option{syscall.IPPROTO_TCP, syscall.TCP_INFO}:
 		value = tcpInfo(d)
 	default:
-		if c.Kernel.IsV1 || o.level > syscall.IPPROTO_TCP {
+		if c.Kernel.Legacy.FewReadableOptions || o.level > syscall.IPPROTO_TCP {
 			return c.lacks(fmt.Sprint("the socket option ", o.name, " of level ", o.level), syscall.ENOPROTOOPT)
 		}
 	}
@@ -111,7 +111,7 @@ func getsockopt(c call, d *descriptor) (int, syscall.Errno) {
 
 // shownBuffer returns the size of a buffer as getsockopt shows it. Linux doubles a size that a program has set.
 func (c call) shownBuffer(d *descriptor, o option, size int) int32 {
-	if _, isSet := d.options[o]; isSet && !c.Kernel.IsBeforeV3() {
+	if _, isSet := d.options[o]; isSet && !c.Kernel.Legacy.UndoubledBuffers {
 		size = min(2*size, math.MaxInt32)
 	}
 	return int32(size)

@@ -164,7 +164,7 @@ func (c call) readiness(fd int32, wanted int16) (events int16) {
 	case reads:
 		events |= pollReadHangUp
 	}
-	if d.socket.HasError() && !c.Kernel.IsBeforeV3() {
+	if d.socket.HasError() && !c.Kernel.Legacy.NoPollError {
 		events |= pollError
 	}
 	return events & (wanted | pollHangUp | pollError)

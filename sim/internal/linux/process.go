@@ -109,7 +109,7 @@ func (c call) clock() int64 {
 	case realtime, realtimeCoarse, realtimeAlarm, tai:
 		return time.Now().UnixNano()
 	case processTime, threadTime:
-		if !c.Kernel.IsBeforeV3() {
+		if !c.Kernel.Legacy.NoCPUClocks {
 			return int64(c.usedTime())
 		}
 	}

@@ -124,7 +124,7 @@ func listen(c call, d *descriptor) (int, syscall.Errno) {
 	if !d.socket.IsStream {
 		return 0, syscall.EOPNOTSUPP
 	}
-	if d.family == syscall.AF_INET && !d.socket.Local.IsValid() && !c.Kernel.IsBeforeV3() {
+	if d.family == syscall.AF_INET && !d.socket.Local.IsValid() && !c.Kernel.Legacy.NoImplicitBind {
 		if errno := d.socket.Bind(netip.AddrPortFrom(netip.IPv4Unspecified(), 0)); errno != 0 {
 			return 0, errno
 		}

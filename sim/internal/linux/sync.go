@@ -24,7 +24,7 @@ func (c call) sync(f *openFile, s span) syscall.Errno {
 		return syscall.EBADF
 	}
 	errno := c.diskError(plan.Sync, f)
-	if errno == 0 && f.inode.NeedsSpace() && !c.Kernel.IsBeforeV3() { // NFS and thin volumes look for space only now
+	if errno == 0 && f.inode.NeedsSpace() && !c.Kernel.Legacy.SyncNeedsNoSpace { // NFS and thin volumes look for space only now
 		errno = c.diskError(plan.Grow, f)
 	}
 	if errno != 0 {
@@ -69,7 +69,7 @@ type syncedWrite struct {
 // syncWrite is the second half of a write with O_DSYNC. Linux writes back the blocks that the write has touched, and no others.
 func (c call) syncWrite(f *openFile, written span) syscall.Errno {
 	switch {
-	case c.Kernel.IsBeforeV3():
+	case c.Kernel.Legacy.WideSyncs:
 		return c.sync(f, wholeFile)
 	case written.isEmpty():
 		return 0

@@ -32,7 +32,7 @@ func (c call) add(f *openFile) int {
 // another process. So a living process keeps its numbers to itself, and those that were open in a crash, which the test can
 // still hold, are never used again.
 func (c call) freeLow() int {
-	if c.Kernel.IsBeforeV3() {
+	if c.Kernel.Legacy.NoLowDescriptors {
 		return -1
 	}
 	for i, d := range c.low {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/caulk-go/caulk/sim/internal/legacy"
 )
 
 // Clock is what a network needs of its execution.
@@ -22,7 +24,7 @@ type Network struct {
 	ObserveChange func(Change)  // can be nil
 
 	Splits bool // a segment can end at any byte of a write that follows other bytes
-	IsV1   bool // see plan.Plan.IsV1: TCP never gives up, and a reset follows all that was written
+	Legacy legacy.Behaviours
 
 	HasPrivate bool // see Host.Private
 	HasTraffic bool // a packet was sent between two hosts, of which neither is the first

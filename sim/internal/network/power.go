@@ -22,7 +22,7 @@ func (h *Host) forget(s *Socket) {
 	case peer.state == connecting: // the answer is lost, so it asks again
 		peer.peer = nil
 		peer.send(syn, nil)
-	case peer.unsent() > 0 && !h.net.IsV1: // it asks whether there is room again
+	case peer.unsent() > 0 && !h.net.Legacy.NoWindowProbes: // it asks whether there is room again
 		peer.send(data, nil)
 	default:
 		peer.SetKeepAlive(peer.KeepAlive)

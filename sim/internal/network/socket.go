@@ -94,7 +94,7 @@ func (s *Socket) source(to netip.AddrPort) (netip.AddrPort, syscall.Errno) {
 		return s.Local, 0
 	case s.host.net.HasPrivate && to.Addr().IsPrivate():
 		return netip.AddrPortFrom(s.host.Private, s.Local.Port()), 0
-	case s.host.route(to.Addr()) == s.host && to.Addr() != s.host.IP && !s.host.net.IsV1:
+	case s.host.route(to.Addr()) == s.host && to.Addr() != s.host.IP && !s.host.net.Legacy.MirrorsLoopback:
 		return netip.AddrPortFrom(Localhost, s.Local.Port()), 0
 	case s.host.route(to.Addr()) == s.host && !to.Addr().IsUnspecified():
 		return netip.AddrPortFrom(to.Addr(), s.Local.Port()), 0

@@ -112,7 +112,7 @@ func (s *Socket) Shutdown(reads, writes bool) syscall.Errno {
 	if s.state != established {
 		return syscall.ENOTCONN
 	}
-	if s.isShut && s.isAtEnd && (s.peer.isShut || s.peer.isClosed) && !s.isLocal && !s.host.net.IsV1 {
+	if s.isShut && s.isAtEnd && (s.peer.isShut || s.peer.isClosed) && !s.isLocal && !s.host.net.Legacy.ShutsEndedConnections {
 		return syscall.ENOTCONN
 	}
 	if writes && !s.isShut {
@@ -144,7 +144,7 @@ func (s *Socket) writeStream(p []byte) (int, syscall.Errno) {
 		return 0, s.TakeError()
 	case s.state != established || s.isShut:
 		return 0, syscall.EPIPE
-	case len(p) == 0 && !s.host.net.IsV1:
+	case len(p) == 0 && !s.host.net.Legacy.SendsEmptyWrites:
 		return 0, 0
 	case s.room() <= 0:
 		return 0, syscall.EAGAIN
@@ -237,7 +237,7 @@ func (s *Socket) abort() {
 
 // reject breaks the connection, and tells the peer after what is already on its way.
 func (s *Socket) reject() {
-	if !s.host.net.IsV1 {
+	if !s.host.net.Legacy.ResetFollowsAllData {
 		s.dropUnsent()
 	}
 	s.state, s.owesReset = broken, false
@@ -323,7 +323,7 @@ func (s *Socket) transmit() {
 // isBusy reports whether a request to connect finds a full backlog.
 func (h *Host) isBusy(client *Socket) bool {
 	listener := h.receiver(client.Remote, true, client.Local.Port())
-	return listener != nil && len(listener.backlog) > listener.maxBacklog && !h.net.IsV1
+	return listener != nil && len(listener.backlog) > listener.maxBacklog && !h.net.Legacy.UnlimitedBacklog
 }
 
 // answer accepts or refuses a request to connect.
@@ -341,7 +341,7 @@ func (h *Host) answer(client *Socket) {
 	}
 	s.state = established
 	s.hear()
-	if !h.net.IsV1 {
+	if !h.net.Legacy.NoTCPTimeouts {
 		s.UserTimeout = listener.UserTimeout
 		s.SetKeepAlive(listener.KeepAlive)
 	}

@@ -46,7 +46,7 @@ func (s *Socket) giveUp() {
 
 // giveUpIf gives up after a span, if a condition is then true.
 func (s *Socket) giveUpIf(span time.Duration, isStuck func() bool) {
-	if s.host.net.IsV1 {
+	if s.host.net.Legacy.NoTCPTimeouts {
 		return
 	}
 	s.host.net.clock.After(span, func() {
@@ -71,7 +71,7 @@ func (s *Socket) retry() {
 		s.stuckAt = net.clock.Now()
 	}
 	switch {
-	case net.IsV1:
+	case net.Legacy.NoTCPTimeouts:
 	case net.clock.Now()-s.stuckAt >= cmp.Or(s.UserTimeout, sendTimeout):
 		s.retries = 0
 		s.giveUp()
@@ -88,7 +88,7 @@ func (s *Socket) SetKeepAlive(k KeepAlive) {
 	s.KeepAlive = k
 	switch net := s.host.net; {
 	case !k.IsOn || s.peer == nil || s.isLocal:
-	case !net.IsV1:
+	case !net.Legacy.NoTCPTimeouts:
 		s.probeAfter(s.heardAt + k.Idle - net.clock.Now())
 	case s.peer.hasVanished: // one probe, which is sent until it arrives
 		net.clock.After(k.Idle, func() {

@@ -55,7 +55,7 @@ func (s *Socket) fit(from, to netip.AddrPort) int {
 // footprint returns how much of a ReceiveBuffer a datagram takes. Linux doubles the buffer, and counts its own records.
 func (net *Network) footprint(d packet) int {
 	const overhead = 768
-	if net.IsV1 {
+	if net.Legacy.NoDatagramOverhead {
 		return len(d.data)
 	}
 	return (len(d.data) + overhead) / 2

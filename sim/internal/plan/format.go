@@ -2,6 +2,7 @@ package plan
 
 import (
 	"bytes"
+	"cmp"
 	"compress/flate"
 	"encoding/base64"
 	"encoding/json"
@@ -14,14 +15,11 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/textfile"
+	"github.com/caulk-go/caulk/sim/internal/legacy"
 )
 
-// The versions of files and words. See Plan.IsV1 and Plan.IsV2.
-const (
-	format   = "caulk/plan/v3"
-	formatV2 = "caulk/plan/v2"
-	formatV1 = "caulk/plan/v1"
-)
+// format is the version of new files and words.
+const format = "caulk/plan/v3"
 
 type stored struct {
 	Format   string
@@ -30,14 +28,8 @@ type stored struct {
 }
 
 func (p Plan) stored(property string) stored {
-	version := format
-	switch {
-	case p.IsV1:
-		version = formatV1
-	case p.IsV2:
-		version = formatV2
-	}
-	p.IsV1, p.IsV2 = false, false
+	version := cmp.Or(string(p.OldFormat), format)
+	p.OldFormat = ""
 	return stored{version, property, p}
 }
 
@@ -56,9 +48,17 @@ func Parse(content []byte) (Plan, error) {
 	if path, err := s.check(); err != nil {
 		return Plan{}, fmt.Errorf("line %d: %w", textfile.LineOf(content, path...), err)
 	}
-	s.IsV1 = s.Format == formatV1
-	s.IsV2 = s.Format == formatV2
+	s.OldFormat = s.oldFormat()
 	return s.Plan, nil
+}
+
+// oldFormat returns the file's format if it is an earlier one, and otherwise "".
+func (s stored) oldFormat() legacy.Format {
+	f := legacy.Format(s.Format)
+	if !slices.Contains(legacy.Formats(), f) {
+		return ""
+	}
+	return f
 }
 
 // Longest is the limit of the times in a plan. It keeps their sums from overflowing.
@@ -88,7 +88,7 @@ func outOfRange(numbers ...number) string {
 
 // check returns the first mistake, and the path to its value in the file.
 func (s stored) check() (path []string, err error) {
-	if !slices.Contains([]string{format, formatV2, formatV1}, s.Format) {
+	if s.Format != format && s.oldFormat() == "" {
 		return []string{"Format"}, fmt.Errorf("it has the format %.40q, not %s", s.Format, format)
 	}
 	field := outOfRange(atLeast("Preempt", s.Preempt, 0), span("Jitter", s.Jitter), span("Lag", s.Lag), span("Skew", s.Skew), span("Focus", s.Focus), number{"Drift", s.Drift, 0, 500_000})

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/caulk-go/caulk/sim/internal/legacy"
 )
 
 // Plan is an execution.
@@ -25,14 +27,9 @@ type Plan struct {
 	// Trace is the hash of the trace up to the violation, in a kept plan; otherwise it is 0. It does not change the execution.
 	Trace uint64 `json:",omitzero,string"`
 
-	// IsV1 says that the plan has the first format. A plan counts points, and random streams depend on the time, so it is executed
-	// with the points, times and streams of that format. A file or a word has its Format in place of this field.
-	IsV1 bool `json:",omitzero"`
-
-	// IsV2 says the same of the second format. In it, each call of a function of sync/atomic is a point, and counts like any other
-	// operation towards the time that a loop takes, and towards its limit. Both formats also have a less exact Linux: see
-	// kernel.Kernel.IsBeforeV3.
-	IsV2 bool `json:",omitzero"`
+	// OldFormat is set if the plan was stored in an earlier format, whose behaviours its execution
+	// then has. A file or a word has its Format in place of this field.
+	OldFormat legacy.Format `json:",omitzero"`
 }
 
 // Noise is the disorder that needs no fault. Without any, goroutines run in turn until they block, all clocks agree, and a
@@ -159,7 +156,7 @@ func (p Plan) Clone() Plan {
 
 // Equal reports whether two plans describe the same execution.
 func (p Plan) Equal(q Plan) bool {
-	return p.Seed == q.Seed && p.Noise == q.Noise && p.MustStart == q.MustStart && p.Focus == q.Focus && p.IsV1 == q.IsV1 && p.IsV2 == q.IsV2 &&
+	return p.Seed == q.Seed && p.Noise == q.Noise && p.MustStart == q.MustStart && p.Focus == q.Focus && p.OldFormat == q.OldFormat &&
 		slices.Equal(p.Steps, q.Steps) && slices.Equal(p.OnlyLoses, q.OnlyLoses)
 }
 

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/caulk-go/caulk/sim/internal/legacy"
 )
 
 var sample = Plan{Seed: 7, Noise: Noise{Shuffle: true, Jitter: time.Millisecond}, Steps: []Step{
@@ -36,11 +38,11 @@ func TestFileKeepsAPlan(t *testing.T) {
 }
 
 func TestAPlanKeepsItsFormat(t *testing.T) {
-	for _, version := range []string{"v1", "v2", "v3"} {
+	for version, want := range map[string]legacy.Format{"v1": legacy.V1, "v2": legacy.V2, "v3": ""} {
 		file := strings.Replace(string(sample.File("p")), "v3", version, 1)
 		p, err := Parse([]byte(file))
 		again, _ := ParseWord(p.Word())
-		hasVersion := again.IsV1 == (version == "v1") && again.IsV2 == (version == "v2")
+		hasVersion := again.OldFormat == want
 		if err != nil || !hasVersion || string(again.File("p")) != file {
 			t.Errorf("%s: %+v, %v", version, again, err)
 		}

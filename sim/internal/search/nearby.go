@@ -24,7 +24,7 @@ func (s *Search) Allows(p plan.Plan) bool {
 func (p *planner) nearby(kept plan.Plan) plan.Plan {
 	made := kept.Clone()
 	made.OnlyLoses = nil
-	made.IsV1, made.IsV2 = false, false // these formats have false alarms
+	made.OldFormat = "" // the earlier formats have false alarms
 	hasPoints := slices.ContainsFunc(made.Steps, func(s plan.Step) bool { return s.After > 0 || s.Skip > 0 })
 	for i := range made.Steps {
 		s := &made.Steps[i]

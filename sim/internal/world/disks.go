@@ -27,11 +27,11 @@ type diskFault struct {
 
 func (e *execution) newDisk() *disk.Disk {
 	folders := e.test.Folders
-	if path.IsAbs(e.test.Home) && !e.kernel.IsBeforeV3() {
+	if path.IsAbs(e.test.Home) && !e.kernel.Legacy.NoHomeFolder {
 		folders = append(slices.Clip(folders), e.test.Home)
 	}
 	d := disk.New(slices.Concat(folders, e.folders)...)
-	d.SyncsWholeWrites = e.kernel.IsBeforeV3()
+	d.SyncsWholeWrites = e.kernel.Legacy.WideSyncs
 	d.LostNames = e.plan.LostNames
 	d.Zeros = e.plan.Zeros
 	return d

@@ -103,14 +103,15 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	e := &execution{Options: o, test: t, plan: p}
 	w := &World{execution: e, covered: map[uint64]bool{}}
 	k := kernel.New(host{e}, p.Seed, p.Noise, t.Sites)
-	k.IsV1, k.IsV2 = p.IsV1, p.IsV2
+	k.Legacy = p.OldFormat.Behaviours()
 	k.Trace.Records, k.Trace.Sought = o.Traces, p.Trace
 	k.Variables, k.Memory = t.Variables, t.Memory
 	e.kernel = k
 	e.Faults = make([]int, len(plan.Faults()))
 	e.Fired = map[time.Duration]time.Duration{}
 	e.network = network.New(k, p.Jitter)
-	e.network.Splits, e.network.IsV1 = p.Splits, p.IsV1
+	e.network.Splits = p.Splits
+	e.network.Legacy = k.Legacy
 	e.network.HasPrivate = t.Variables != nil // a test that is older than Isolate can rely on a single address
 	e.system = &linux.System{Kernel: k, Folder: t.Folders[0], Jitter: p.Jitter, Seed: p.Seed, Host: host{e}}
 	if o.Tells {

@@ -66,7 +66,7 @@ func (e *execution) bootAfter(n *Node, d time.Duration) {
 	id := uint64(n.ID)
 	own, common := kernel.Mix(e.plan.Seed, id), kernel.Mix(e.plan.Seed, 0)
 	switch {
-	case !e.plan.IsV1:
+	case !e.kernel.Legacy.StaggersOnlyFirstBoot:
 		slot := (id*(common|1) + common>>32) % 64                                       // an odd factor gives each ID another one
 		d += time.Duration(slot*1000+250+own%500) * 1e6 / time.Duration(1e6+e.drift(n)) // on its own clock
 	case n.process == nil:
