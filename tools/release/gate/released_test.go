@@ -4,11 +4,13 @@ import (
 	"flag"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // lastReleases are the releases whose source the tests take from the Git history.
@@ -60,12 +62,18 @@ var (
 // There is a subtest for each run of a package, such as b6f0cc2/check:examples:races.
 func TestReleasedTests(t *testing.T) {
 	now := newVersion(t, *checkout)
-	for _, release := range lastReleases {
+	shared := &sharedRuns{runs: map[runKey]*sharedRun{}}
+	for i, release := range lastReleases {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			old := newVersion(t, sourceOf(t, release))
 			user := now.in(t, old.source)
 			check(t, os.CopyFS(filepath.Join(user.dir, "examples", "dials"), os.DirFS("testdata/dials")))
+			dirs := slices.DeleteFunc(user.extractTests(), presentation.MatchString)
+			if i%2 == 1 {
+				slices.Reverse(dirs) // in the same order, one release would wait for each shared run
+			}
+			tests := extracted{old, user.dir, takeSnapshot(t, os.DirFS(user.dir)), shared}
 			listed := facts{}
 			if file := filepath.Join(releases, release, "verdicts.txt"); exists(file) {
 				listed = readFacts(t, file)
@@ -80,7 +88,7 @@ func TestReleasedTests(t *testing.T) {
 				delete(minimums, name)
 				t.Run(name, func(t *testing.T) {
 					s := subject{now, t, filepath.Join(user.dir, dir)}
-					changed, count := s.differences(old, user.dir, runner, skipped)
+					changed, count := s.differences(tests, runner, skipped)
 					total.add(count)
 					if count.dropped > 0 {
 						count.print(release + "/" + name)
@@ -91,7 +99,7 @@ func TestReleasedTests(t *testing.T) {
 					check(t, count.meets(minimum))
 				})
 			}
-			for _, dir := range slices.DeleteFunc(user.extractTests(), presentation.MatchString) {
+			for _, dir := range dirs {
 				compare("test", dir)
 				if controlled.MatchString(dir) {
 					compare("check", dir)
@@ -120,21 +128,34 @@ func (f facts) take(prefix string) facts {
 	return taken
 }
 
+// extracted is the tests of a release, as modules of a user.
+type extracted struct {
+	release version
+	root    string
+	files   snapshot
+	shared  *sharedRuns
+}
+
 // differences returns the tests of the subject's folder whose verdict differs from that with their
 // release, and counts all tests. Only those that do not pass today are run with the release.
-func (s subject) differences(old version, userRoot, runner string, skipped []string) (map[string]testRun, tally) {
+func (s subject) differences(tests extracted, runner string, skipped []string) (map[string]testRun, tally) {
 	declared := s.declaredTests()
-	s.importing(s.version, userRoot).prune()
+	s.importing(s.version, tests.root).prune()
 	kept := s.declaredTests()
 	dropped := slices.DeleteFunc(declared, func(name string) bool { return slices.Contains(kept, name) })
 	if len(dropped) > 0 {
 		s.t.Logf("these tests need internal code: %v", dropped)
 	}
-	today := s.runTests(runner, skipped)
+	key := runKey{
+		name:        path.Base(s.t.Name()),
+		skipped:     strings.Join(skipped, " "),
+		fingerprint: tests.files.fingerprint(s.inputs(tests.root)),
+	}
+	today := tests.shared.once(key, func() map[string]testRun { return s.runTests(runner, skipped) })
 	passed := topLevel(today, "pass")
 	var before map[string]testRun
 	if len(topLevel(today, "fail", "skip")) > 0 {
-		before = s.importing(old, userRoot).runTests(runner, slices.Concat(skipped, passed))
+		before = s.importing(tests.release, tests.root).runTests(runner, slices.Concat(skipped, passed))
 	}
 	failing := topLevel(before, "fail")
 	s.t.Logf("%d tests pass; these also fail with the release: %v", len(passed), failing)
@@ -150,7 +171,9 @@ func (s subject) differences(old version, userRoot, runner string, skipped []str
 // so after a failure it runs those that are left.
 func (s subject) runTests(runner string, skipped []string) map[string]testRun {
 	skip := "-skip=^(" + strings.Join(skipped, "|") + ")$"
+	start := time.Now()
 	r := runners[runner](s, "-mod=mod", "-vet=off", "-json", "-timeout=30m", "-run=^Test", skip, ".")
+	s.t.Logf("%.0f s with %s", time.Since(start).Seconds(), s.source)
 	if r.status == 0 && !strings.Contains(r.stdout, `"Test":`) {
 		return nil
 	}
