@@ -225,9 +225,10 @@ func (x execution) endTurn(j int, before Job) {
 	job := &x.s.Jobs[j]
 	job.Turns++
 	queue := x.s.visibleQueue(job.Queues)
+	hasMissedTooOften := !before.Received && before.Setbacks >= x.Assume.Deliveries
 	switch {
 	case queue < 0:
-	case job.Turns > x.Assume.JobTurns || before.Setbacks >= x.Assume.Deliveries:
+	case job.Turns > x.Assume.JobTurns || hasMissedTooOften:
 		x.failUnhandled(queue)
 	case !before.Received:
 		job.Phase = Due

@@ -93,7 +93,7 @@ type Span struct {
 	// Exact ends it at the next millisecond, instead of a round time that is at most a tenth of the Length later.
 	Exact bool
 
-	// WakeUps ends a Stall earlier, when processes have woken up so often. A Wait always ends at the first wake-up.
+	// WakeUps ends a Stall earlier, when processes have woken up so often. A Wait ignores it.
 	WakeUps int
 }
 

@@ -115,6 +115,35 @@ func TestFaultInLaterTurn(t *testing.T) {
 	})
 }
 
+// A worker can miss its Receive ten times in a row, but not eleven times.
+func TestTurnsWithoutReceive(t *testing.T) {
+	twins(t, "every message is handled", func(fixed bool) plain {
+		misses := 11
+		if fixed {
+			misses = 10
+		}
+		queue := service.NewQueue("queue", "before", "after", "last")
+		turns := service.NewTable("turns", map[string]int{"worker": 0})
+		turn := func(ctx context.Context) error {
+			n, err := turns.Get(ctx, "worker")
+			if err != nil {
+				return err
+			}
+			err = turns.Put(ctx, "worker", n+1)
+			isMissed := 1 <= n && n <= misses
+			if err != nil || isMissed {
+				return err
+			}
+			m, err := queue.Receive(ctx)
+			if err != nil {
+				return err
+			}
+			return queue.Delete(ctx, m.Number)
+		}
+		return plain{Fakes: fakes{queue, turns}, Jobs: jobs{job("worker", turn)}, Faults: &service.Faults{}}
+	})
+}
+
 // Two jobs share a read, which times out. Both fail after a timeout, so both must start again.
 func TestSharedTimeoutRepeatsBothJobs(t *testing.T) {
 	type shop struct{ flights singleflight.Group }

@@ -79,9 +79,12 @@ func (x *Execution) endTurn(j *job, setbacks int) {
 	j.turns++
 	switch {
 	case x.data.Queue.Visible == "":
-	case j.turns > x.assume.JobTurns || setbacks >= x.assume.Deliveries:
+	case j.turns > x.assume.JobTurns:
 		x.violate(Handled)
-	case !j.attempt.received:
+	case j.attempt.received:
+	case setbacks >= x.assume.Deliveries:
+		x.violate(Handled)
+	default:
 		j.setbacks = setbacks + 1
 		j.phase = delayed
 		j.delay = x.backoff(setbacks)
