@@ -19,6 +19,10 @@ type Evidence struct {
 	HasHalted   bool              // an agent has halted
 	Rollout     Rollout
 
+	// Possible contains the names of the actions that some local state permits. It is empty for a
+	// system without countdowns, because only a proof without clocks is compared with it.
+	Possible map[string]bool
+
 	// sentByTimers contains the kinds of messages that timers have sent. It is nil if only the table
 	// can tell, which also has the expiries that never happen. Add leaves it out.
 	sentByTimers map[string]bool
@@ -45,7 +49,25 @@ func (s *Search) EvidenceSoFar() Evidence {
 		HasRecorded: s.Sys.Observer != nil && len(s.Sys.Observer.States) > 1,
 		HasHalted:   s.Halted > 0,
 		Rollout:     s.rolloutSoFar(),
+		Possible:    s.possibleActions(),
 	}
+}
+
+// possibleActions returns Evidence.Possible.
+func (s *Search) possibleActions() map[string]bool {
+	if !s.Sys.Model.HasCountdowns() {
+		return nil
+	}
+	possible := map[string]bool{}
+	for a := range s.Sys.Agents {
+		states := s.Sys.Agents[a].States
+		for i := range states {
+			for _, tr := range states[i].Own {
+				possible[tr.Action] = true
+			}
+		}
+	}
+	return possible
 }
 
 // IsIdle reports whether nothing has happened that could violate a property. It can take a pass, like Evidence.
@@ -73,6 +95,10 @@ func (e *Evidence) Add(other Evidence) {
 		e.Expired = map[Activity]bool{}
 	}
 	maps.Copy(e.Expired, other.Expired)
+	if e.Possible == nil {
+		e.Possible = map[string]bool{}
+	}
+	maps.Copy(e.Possible, other.Possible)
 	e.HasEffect = e.HasEffect || other.HasEffect
 	e.HasRecorded = e.HasRecorded || other.HasRecorded
 	e.HasHalted = e.HasHalted || other.HasHalted

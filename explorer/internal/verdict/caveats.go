@@ -78,7 +78,7 @@ func (j *judge) checkClocks() {
 	sample.Properties, sample.Evidence = j.Properties, j.found.Evidence
 	sample.checkProperties()
 	sample.checkSystem()
-	j.NeedsClocks = j.proof.Evidence.HasHalted
+	j.NeedsClocks = j.proof.Evidence.HasHalted || j.actsOnlyInProof()
 	for _, c := range sample.Caveats {
 		isAlike := func(other Caveat) bool {
 			return other.Kind == c.Kind && other.Property == c.Property && other.Timer == c.Timer
@@ -96,6 +96,19 @@ func (j *judge) checkClocks() {
 		j.NeedsClocks = true
 		j.PropertyNeedsClocks = j.PropertyNeedsClocks || c.Property != ""
 	}
+}
+
+// actsOnlyInProof reports whether an action is possible in the proof, but in no search of the system.
+// A proof with clocks could then name it in Decision.NeverHappened.
+func (j *judge) actsOnlyInProof() bool {
+	for _, node := range j.sys.Agents {
+		for _, a := range node.Actions() {
+			if !j.found.Evidence.Possible[a.Name] && !slices.Contains(j.proof.Unused.Actions, a.Name) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // expiresOnlyInProof reports whether that is true of some agent's timer with a name.
