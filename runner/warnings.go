@@ -45,10 +45,11 @@ func (n *Node) logConfig() {
 	}
 }
 
-// logIgnoredNotices warns of a method Disconnected that the node never calls.
+// logIgnoredNotices tells of a method Disconnected that the node never calls.
 func (n *Node) logIgnoredNotices() {
 	if why := audit.IgnoredNotices(n.node); why != "" {
-		n.log.Warnf("the agent is not told of broken connections: it %s", why)
+		// The method can be a helper that is older than notices, so this is no warning.
+		n.log.Printf("the agent is not told of broken connections: it %s", why)
 	}
 	if network := n.c.System.Network; network != model.TCP && call.HasDisconnected(n.node) {
 		n.log.Warnf("the method Disconnected is never called, because the network %s has no connections: use tcp", network)
