@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
@@ -194,6 +195,7 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 			report, failure = stable, ""
 		}
 	}
+	reported.KeepToDepth(options.Depth, &c.System, report)
 	isOfSmaller := false
 	if failure == "" && err == nil {
 		failure = checkExtent(ctx, c, options, report)

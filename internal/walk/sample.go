@@ -18,13 +18,14 @@ const (
 
 // sample passes the messages of random runs to a function. The runs branch off from a path, because
 // the answer that would have been right is near it, and can be far from the start. They depend only
-// on the system and the path, so a replay has the same.
-func sample(sys *model.System, path trace.Outcome, read func([]call.Envelope)) {
+// on the arguments, so a replay has the same. No run goes beyond a depth.
+func sample(sys *model.System, path trace.Outcome, depth int, read func([]call.Envelope)) {
 	s := &sampler{stepper: path.Stepper, properties: sys.AllProperties(), read: read, left: sampledMoves}
 	random := rand.New(rand.NewPCG(1, 1))
-	for s.left > 0 {
-		at := path.State(random.IntN(max(len(path.Made), 1)))
-		for range longestRun {
+	for s.left > 0 && depth > 0 {
+		branch := random.IntN(max(len(path.Made), 1))
+		at := path.State(branch)
+		for range min(longestRun, depth-branch) {
 			next := s.successors(at)
 			if len(next) == 0 || s.left <= 0 {
 				break

@@ -1,6 +1,7 @@
 package walk
 
 import (
+	"math"
 	"reflect"
 	"slices"
 
@@ -16,8 +17,9 @@ import (
 // All kinds often share one struct, of which each sets a few fields. The other zeros mean nothing. A
 // field counts as used if it is not zero in some message of its kind, on a path or in a sample of runs.
 type usage struct {
-	sys  *model.System // has the properties, which that of the stepper can lack
-	path trace.Outcome
+	sys   *model.System // has the properties, which that of the stepper can lack
+	path  trace.Outcome
+	depth int // the most moves of a sampled run, counted from the start of the path
 
 	used      map[fieldOfKind]bool
 	known     map[string]bool // the encoded bodies that have been read
@@ -27,7 +29,7 @@ type usage struct {
 type fieldOfKind struct{ kind, field string }
 
 func newUsage(sys *model.System, o trace.Outcome) *usage {
-	u := &usage{sys: sys, path: o, used: map[fieldOfKind]bool{}, known: map[string]bool{}}
+	u := &usage{sys: sys, path: o, depth: math.MaxInt, used: map[fieldOfKind]bool{}, known: map[string]bool{}}
 	u.read(o.Start.Envelopes())
 	for _, choice := range o.Made {
 		u.read(choice.Sent)
@@ -40,7 +42,7 @@ func (u *usage) has(kind, field string) bool {
 	key := fieldOfKind{kind, field}
 	if !u.used[key] && !u.isSampled {
 		u.isSampled = true
-		sample(u.sys, u.path, u.read)
+		sample(u.sys, u.path, u.depth, u.read)
 	}
 	return u.used[key]
 }

@@ -80,6 +80,17 @@ func TestTheSampleStopsAtViolationsAndAtTheBoundary(t *testing.T) {
 	}
 }
 
+func TestTheSampleKeepsToTheDepth(t *testing.T) {
+	for depth, want := range []int{0, 0, 1, 2} {
+		highest := 0
+		counter := tally{func(n int) { highest = max(highest, n) }}
+		walk.AlongWithin(&depth, &model.System{Agents: []model.Node{model.Of(counter)}}, nil, staleRead, "")
+		if highest != want {
+			t.Errorf("at depth %d, the highest state that a handler gets is %d, want %d", depth, highest, want)
+		}
+	}
+}
+
 func TestTheSampleOfASmallSystemMakesFewCalls(t *testing.T) {
 	calls := 0
 	walk.Along(&model.System{Agents: []model.Node{model.Of(tally{func(int) { calls++ }})}}, nil, staleRead, "")
