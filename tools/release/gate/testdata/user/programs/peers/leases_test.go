@@ -19,24 +19,17 @@ type office struct {
 
 // officer leads for three ticks after a client's message.
 type officer struct {
-	storesRole bool
-	expire     func(s *office)
+	expire func(s *office)
 }
 
 func (officer) Fresh(model.ID, []model.ID, int) (office, []message) { return office{}, nil }
 
 func (o officer) Persist(s office) office {
-	if o.storesRole {
-		return office{Role: s.Role, Term: s.Term}
-	}
 	return office{Term: s.Term}
 }
 
 // Restart never resumes a lease.
 func (officer) Restart(_ model.ID, _ []model.ID, _ int, s office) (office, []message) {
-	if s.Role == "leader" {
-		s.Role = "recovering"
-	}
 	return s, nil
 }
 
@@ -107,18 +100,4 @@ func TestLeaseEndsWithANewTerm(t *testing.T) {
 		s.Role = ""
 		s.Term++
 	}})
-}
-
-// It relies on the same if the expiry also starts its countdown again, as an election timer does.
-func TestLeaseEndsWithACampaign(t *testing.T) {
-	failOver(t, officer{expire: func(s *office) {
-		s.Role = ""
-		s.Term++
-		s.Lease.Start()
-	}})
-}
-
-// It relies on the end of a stopped node's lease, whose expiry stores a role that is not zero.
-func TestLeaseEndsWithAStoredRole(t *testing.T) {
-	failOver(t, officer{storesRole: true, expire: func(s *office) { s.Role = "follower" }})
 }

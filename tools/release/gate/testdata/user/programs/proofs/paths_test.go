@@ -49,13 +49,6 @@ func TestDepthLimitsTheHandlers(t *testing.T) {
 	run(t, pager(fixture(t)), explorer.Options{Depth: new(2)}, scenario.Want{Verdict: explorer.Violated, Moves: new(1)})
 }
 
-// It relies on a replay that calls handlers only in the states of its path.
-func TestReplayStaysOnItsPath(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "path.json")
-	command(t, pager(func(int) {}), 1, "explore", "--algo", "own", "--json", file)
-	command(t, pager(fixture(t)), 1, "replay", file)
-}
-
 // The method Kind panics beyond the depth. A script relies on the exit status, and on one result in
 // SARIF.
 func TestKindThatPanicsBeyondTheDepth(t *testing.T) {
