@@ -195,7 +195,6 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 			report, failure = stable, ""
 		}
 	}
-	reported.KeepToDepth(options.Depth, &c.System, report)
 	isOfSmaller := false
 	if failure == "" && err == nil {
 		failure = checkExtent(ctx, c, options, report)
@@ -203,6 +202,10 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 	}
 	if why := whyStopped(interrupt, limit, c.Options, report); why != "" {
 		failure = strings.TrimSuffix(why+"\n"+failure, "\n")
+	}
+	showsPath := failure != "" || testing.Verbose() || outcome.IsWanted()
+	if showsPath {
+		reported.KeepToDepth(options.Depth, &c.System, report)
 	}
 	record(t, "", nameOf(t), &c.System, report, failure)
 	if failure == "" {

@@ -18,7 +18,7 @@ const (
 
 // sample passes the messages of random runs to a function. The runs branch off from a path, because
 // the answer that would have been right is near it, and can be far from the start. They depend only
-// on the arguments, so a replay has the same. No run goes beyond a depth.
+// on the system, the path and the depth, which no run exceeds.
 func sample(sys *model.System, path trace.Outcome, depth int, read func([]call.Envelope)) {
 	s := &sampler{stepper: path.Stepper, properties: sys.AllProperties(), read: read, left: sampledMoves}
 	random := rand.New(rand.NewPCG(1, 1))
