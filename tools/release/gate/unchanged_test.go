@@ -42,6 +42,11 @@ func takeSnapshot(t *testing.T, tree fs.FS) snapshot {
 		if err != nil || d.IsDir() {
 			return err
 		}
+		if d.Type() == fs.ModeSymlink {
+			target, err := fs.ReadLink(tree, name)
+			files[name] = fileSummary{hash: sha256.Sum256([]byte(target)), looksOutside: true}
+			return err
+		}
 		content, err := fs.ReadFile(tree, name)
 		if path.Ext(name) == ".mod" {
 			content = ownVersion.ReplaceAll(content, []byte("$1"))
@@ -53,8 +58,8 @@ func takeSnapshot(t *testing.T, tree fs.FS) snapshot {
 	return files
 }
 
-// fingerprint returns a hash of some files and folders. If their code refers to a parent folder,
-// it might read any file, so the hash is of the whole snapshot.
+// fingerprint returns a hash of some files and folders. With a link or the name of a parent folder,
+// their code might read any file, so the hash is of the whole snapshot.
 func (files snapshot) fingerprint(inputs []string) string {
 	all := slices.Sorted(maps.Keys(files))
 	used := slices.DeleteFunc(slices.Clone(all), func(name string) bool {
@@ -143,10 +148,12 @@ func TestOnlyAnUnchangedPackageRunsOnce(t *testing.T) {
 		{"a test", "a", "a/a_test.go", "changed", 2},
 		{"new data", "a", "a/testdata/path.json", "{}", 2},
 		{"a file outside", "reader", "README.md", "changed", 2},
+		{"the target of a link", "linked", "a/a_test.go", "changed", 2},
 	} {
 		tree := fstest.MapFS{
 			"go.mod":           {Data: []byte(requiring("v0.1.0", "v1.0.0"))},
 			"a/a_test.go":      {},
+			"linked/testdata":  {Mode: fs.ModeSymlink, Data: []byte("../a")},
 			"reader/r_test.go": {Data: []byte(`os.ReadFile("../README.md")`)},
 		}
 		shared := sharedRuns{runs: map[runKey]*sharedRun{}}
