@@ -7,10 +7,12 @@ package layout
 
 import (
 	"bytes"
+	"compress/gzip"
 	"context"
 	_ "embed"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -21,8 +23,19 @@ import (
 	"github.com/tetratelabs/wazero/imports/wasi_snapshot_preview1"
 )
 
-//go:embed graphviz.wasm
-var program []byte
+// packed is compressed, because it is by far the largest file of the module.
+//
+//go:embed graphviz.wasm.gz
+var packed []byte
+
+// unpack returns the program.
+func unpack() ([]byte, error) {
+	r, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(r)
+}
 
 // memoryLimit is 1 GiB, in pages of 64 KiB. A drawing of a thousand nodes needs about a tenth.
 const memoryLimit = 1 << 14
@@ -44,6 +57,10 @@ var compile = sync.OnceValues(func() (engine, error) {
 })
 
 func newEngine(config wazero.RuntimeConfig) (e engine, err error) {
+	program, err := unpack()
+	if err != nil {
+		return e, err
+	}
 	ctx := context.Background()
 	e.runtime = wazero.NewRuntimeWithConfig(ctx, config)
 	if e.compiled, err = e.runtime.CompileModule(ctx, program); err != nil {

@@ -16,7 +16,7 @@ import (
 )
 
 func TestProgramIsWhatReadmeSays(t *testing.T) {
-	sum := fmt.Sprintf("%x", sha256.Sum256(program))
+	sum := fmt.Sprintf("%x", sha256.Sum256(program(t)))
 	readme, err := os.ReadFile("README.md")
 	if err != nil {
 		t.Fatal(err)
@@ -36,7 +36,7 @@ func TestLicences(t *testing.T) {
 		"12.1.2": "graphviz", "rk_seed": "randomkit", "RBTreeCreate": "rbtree", "/accent3/": "apache-2.0",
 		"wasm_bridge": "go-graphviz", "expat_2.6.3": "expat", "__wasilibc": "wasi-libc",
 	} {
-		if !bytes.Contains(program, []byte(mark)) {
+		if !bytes.Contains(program(t), []byte(mark)) {
 			t.Errorf("graphviz.wasm no longer contains %s: check its licences", mark)
 		}
 		file := "licenses/" + name + ".txt"
@@ -126,4 +126,13 @@ func TestNothingHappensBeforeMain(t *testing.T) {
 			t.Errorf("the init of %s takes %d bytes", i[1], n)
 		}
 	}
+}
+
+func program(t *testing.T) []byte {
+	t.Helper()
+	wasm, err := unpack()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return wasm
 }
