@@ -35,7 +35,8 @@ Exit status:
      violation up to --depth or the system's own boundary, or with
      --effort; or untested: no property could have failed, and the last
      line says why
-  1  violated: a property is violated, or a handler panics; with
+  1  violated: a property is violated, or a handler panics; or
+     incomplete: a property fails, but no path to that was found; with
      --strict, also a caveat or something untested
   2  bad usage; or a handler is not a pure function, does not return,
      or returns something other than plain values

@@ -8,7 +8,8 @@ import (
 )
 
 // Caveat is a reason to doubt a search that has found no violation. A mistake can cause it, but a correct system can give the
-// same evidence, so it changes no verdict. A strict test fails on it; see scenario.Want.
+// same evidence, so it changes no verdict. A strict test fails on it; see scenario.Want. Only
+// CaveatUnrepeated is more than a doubt.
 type Caveat struct {
 	Kind     CaveatKind `json:"kind"`
 	Property string     `json:"property,omitempty"` // empty if it is about the whole system
@@ -47,7 +48,12 @@ const (
 	CaveatUnreached        CaveatKind = "unreached"         // a Sometimes property was not reached
 	CaveatUnprovedLiveness CaveatKind = "unproved-liveness" // a property of infinite runs was sampled, but proved in no setting
 	CaveatStall            CaveatKind = "stall"             // an effort suspects a stall; see Stall
-	CaveatSmallerViolation CaveatKind = "smaller-violation" // a property is violated only in a smaller setting, or by a path that no search has repeated
+	CaveatSmallerViolation CaveatKind = "smaller-violation" // a property is violated only in a smaller setting
+
+	// CaveatUnrepeated is no doubt, but a bug: a proof has met a violation of the property, and no
+	// search has found its path. The report has no Violation, so its verdict is Incomplete. The
+	// command exits with 1, and a test fails, whatever they accept.
+	CaveatUnrepeated CaveatKind = "unrepeated"
 
 	// About a fixed twin; see ExploreTwins.
 	CaveatOtherSetting  CaveatKind = "other-setting"  // its setting differs from that of the broken twin

@@ -139,7 +139,8 @@ type SmallerSetting struct {
 	Violated []string `json:"violated"`
 
 	// What the setting lacks, or nil: the kinds of faults that only the system has, by the names of their budgets, such as "crashes";
-	// the names of the timers that have expired only in the system; and the sometimes properties that were reached only there.
+	// the names of the timers that have expired only in the system; and the sometimes properties that were reached
+	// there, and are proved to be unreachable here.
 	LacksFaults []string `json:"lacks_faults,omitempty"`
 	IdleTimers  []string `json:"idle_timers,omitempty"`
 	Unreached   []string `json:"unreached,omitempty"`

@@ -17,7 +17,7 @@ type Verdict string
 const (
 	Holds      Verdict = "holds"
 	Violated   Verdict = "violated"
-	Incomplete Verdict = "incomplete"  // no violation was found, but not everything was explored
+	Incomplete Verdict = "incomplete"  // no path to a violation was found, but not everything was explored; see also CaveatUnrepeated
 	NotReached Verdict = "not reached" // of a sometimes property, after a complete search
 
 	// Untested means that the test cannot be what its author has meant: a property applied to no state, or loops over a type that differs

@@ -90,7 +90,7 @@ func TestAProofIgnoresAPanicBeyondTheBudget(t *testing.T) {
 		}
 		for property, sys := range map[string]model.System{"no panic": backingOff(3), "never": givingUp} {
 			r := prove(sys)
-			if r.Verdict != ifBroken || hasCaveat(r, explorer.CaveatSmallerViolation, property) != (ifBroken == explorer.Incomplete) {
+			if r.Verdict != ifBroken || hasCaveat(r, explorer.CaveatUnrepeated, property) != (ifBroken == explorer.Incomplete) {
 				t.Errorf("%s of a system that violates %q: %s, with the caveats %v", strategy, property, r.Verdict, r.Caveats)
 			}
 		}

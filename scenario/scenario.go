@@ -14,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -42,7 +43,8 @@ type Case struct {
 
 // Want is the expected report. Fields with their zero value are not checked. So set Verdict: a
 // violation fails a case only if it contradicts a field that is set. Numbers that can be 0 are
-// pointers: Halted: new(0). A Want without any field fails.
+// pointers: Halted: new(0). A Want without any field fails. So does every case whose report has
+// an explorer.CaveatUnrepeated.
 //
 // After a violation, the search stops, so the counts are not those of the complete system. Set
 // Options.KeepGoing to count all states.
@@ -236,6 +238,9 @@ func mismatch(w Want, r *explorer.Report, err error) string {
 	}
 	if w.isEmpty() {
 		return "The case checks nothing: set at least Want.Verdict or Want.Check."
+	}
+	if failure := wording.Unrepeated(r); failure != "" {
+		return "The system has a bug, which no field of the test can accept without its path: " + failure + "."
 	}
 	if w.Verdict == "" && r.Verdict == explorer.Untested {
 		return "The case proves nothing, because its verdict is untested: fix the cause; if that verdict is meant, set Want.Verdict to explorer.Untested."

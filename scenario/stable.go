@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -20,7 +21,7 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 	case r.Effort != nil: // in an earlier release, another search can have come first, or no proof at all
 		isProvedUntested := r.Verdict == explorer.Untested && wanted == explorer.Incomplete
 		hasOtherProof := r.Effort.Proved != nil && wanted != explorer.Violated
-		isForbidden := r.Verdict == explorer.Violated && c.Want.acceptsSample()
+		isForbidden := caveats.Fails(r) && c.Want.acceptsSample()
 		hasOnlyOtherDetails := c.Want.statesDetails() && (wanted == "" || wanted == r.Verdict) && !isForbidden
 		return o.Effort > 0 && (hasOtherProof || isProvedUntested || hasOnlyOtherDetails)
 	case o.NoReduction:
@@ -42,6 +43,10 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 // violation of an effort.
 func losesFinding(w Want, first, stable *explorer.Report) bool {
 	switch {
+	case stable != nil && stable.Violation != nil:
+		return false
+	case caveats.Unrepeated(first) != nil:
+		return true
 	case stable != nil && stable.Verdict == explorer.Violated:
 		return false
 	case first.Verdict == explorer.Violated && first.Effort != nil:

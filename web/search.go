@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -89,6 +90,8 @@ func (s *server) findWithEffort(ctx context.Context, sys model.System) (*findAns
 	}
 	a := &findAnswer{Caveat: caveatOf(r)}
 	switch {
+	case wording.Unrepeated(r) != "":
+		a.Says = wording.Unrepeated(r) + " with an effort of 1, the limit of this page: use " + s.Name + " explore"
 	case r.Violation == nil && r.Verdict == explorer.Incomplete:
 		a.Says = "nothing was found with an effort of 1, the limit of this page; that is no proof: use " + s.Name + " explore"
 	case r.Effort != nil && r.Effort.System != nil && r.Violation != nil:

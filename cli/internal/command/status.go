@@ -7,6 +7,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/caveats"
 )
 
 // The exit statuses. Scripts and git bisect depend on them.
@@ -21,7 +22,7 @@ const (
 // StatusOf returns the exit status for a report.
 func StatusOf(r *explorer.Report) int {
 	switch {
-	case r.Verdict == explorer.Violated:
+	case caveats.Fails(r):
 		return StatusViolated
 	case EndedEarly(r), r.Walks != nil:
 		return StatusEnded

@@ -5,6 +5,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -64,6 +65,8 @@ func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text, strictFailu
 	switch v := r.Violation; {
 	case v != nil && v.Property == NoPanic:
 		handlers.Error = &junitOutcome{printable.Line(printable.FirstLine(v.Reason)), NoPanic, text}
+	case slices.Contains(caveats.Unrepeated(r), NoPanic):
+		handlers.Error = &junitOutcome{wording.FailsWithoutPath, NoPanic, text}
 	case !r.Complete:
 		handlers.Skipped = &junitOutcome{Message: "none panics in " + plural(r.States, "state") + ", but not all was explored"}
 	case r.Verdict == explorer.Untested:
@@ -120,6 +123,8 @@ func failure(r *explorer.Report, q explorer.PropertyReport) (string, []trace.Ste
 		return subjectIn(r).reason(r), v.Path
 	case q.Verdict == explorer.Violated:
 		return "violated, farther from the start than another property", nil
+	case slices.Contains(caveats.Unrepeated(r), q.Name):
+		return wording.FailsWithoutPath, nil
 	case q.Verdict == explorer.NotReached:
 		return "not reached in any of " + plural(r.States, "state") + timeoutText(r), nil
 	}

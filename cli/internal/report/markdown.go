@@ -9,12 +9,17 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 )
 
 // Markdown writes a summary for a pull request. text is the readable report.
 func Markdown(w io.Writer, r *explorer.Report, sys *model.System, text string) error {
-	_, err := fmt.Fprintf(w, "## caulk: %s %s%s%s\n\n%s", inlineText(r.Algo), r.Verdict, caveats.Count(r.Caveats), timeoutText(r), codeBlock("", text))
+	verdict := string(r.Verdict) + caveats.Count(r.Caveats) + timeoutText(r)
+	if caveats.Unrepeated(r) != nil {
+		verdict = wording.FailsWithoutPath
+	}
+	_, err := fmt.Fprintf(w, "## caulk: %s %s\n\n%s", inlineText(r.Algo), verdict, codeBlock("", text))
 	if err == nil && r.Violation != nil {
 		_, err = io.WriteString(w, "\n"+codeBlock("mermaid", Chart(r, sys).Mermaid()))
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/cluster"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/show/wording"
@@ -85,7 +86,7 @@ func ReadRecorded(text []byte) (*Recorded, error) {
 		if isByProof { // any other headline has its count
 			r.Grounds = append(r.Grounds, "size of the proof: "+sizeOfProof(&whole))
 		}
-		r.Fails = whole.Verdict == explorer.Violated || whole.Violation != nil
+		r.Fails = caveats.Fails(&whole) || whole.Violation != nil
 	case file.Schema == trace.Schema:
 		r.Verdict, path = strings.TrimSuffix("a stored path: "+file.Property, ": "), &file.recordedPath
 	case !strings.HasPrefix(file.Schema, "caulk/") || part.Verdict == "":
@@ -146,7 +147,7 @@ func (r *Recorded) describeOther(text []byte, file *recordedFile, violation *rec
 			fixed := words(twins.Fixed)
 			title := printable.Line("the fixed twin in the whole setting: " + string(twins.Fixed.Verdict))
 			r.Grounds = slices.Concat([]string{title}, fixed.Premises, fixed.Open, fixed.Caveats)
-			r.Fails = twins.Fixed.Verdict == explorer.Violated
+			r.Fails = caveats.Fails(twins.Fixed)
 		}
 	default:
 		outcome = cmp.Or(file.Verdict, r.Verdict)

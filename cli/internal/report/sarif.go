@@ -17,6 +17,8 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -41,11 +43,14 @@ type sarifRun struct {
 // caveats are notifications.
 func SARIF(w io.Writer, r *explorer.Report, sys *model.System, algorithm *model.Algorithm) error {
 	run := &sarifRun{newSourceMap(sys, algorithm), []object{}, []object{}}
+	const ofPanics = "a handler does not panic"
 	v := r.Violation
 	switch {
+	case slices.Contains(caveats.Unrepeated(r), NoPanic):
+		run.add(NoPanic, ofPanics, "error", NoPanic+": "+wording.FailsWithoutPath, nil)
 	case v == nil:
 	case v.Property == NoPanic:
-		run.add(NoPanic, "a handler does not panic", "error", printable.FirstLine(v.Reason), v.Path)
+		run.add(NoPanic, ofPanics, "error", printable.FirstLine(v.Reason), v.Path)
 	case subjectIn(r).isUnlisted(r):
 		run.add(v.Property, v.Property, "error", printable.FirstLine(v.Reason), v.Path)
 	}

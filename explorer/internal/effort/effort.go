@@ -232,7 +232,7 @@ func (e *Effort) End() (*Answer, error) {
 	e.decide()
 	e.noteSweep()
 	a := &e.answer
-	if endedBy == search.OutOfWork && !e.decision.IsFinal {
+	if endedBy == search.OutOfWork && !e.decision.IsFinal && !e.found.Fails() {
 		a.Remedy = e.findRemedy()
 	}
 	if lead := e.lead(); lead != nil && !e.decision.IsFinal {

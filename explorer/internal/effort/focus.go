@@ -60,7 +60,7 @@ func (e *Effort) receiver(t *Turn) *Turn {
 	}
 	own := t.work - t.received - ownWork.Of(t.Unit)
 	hasGivenEnough := t.given+own >= own*search.Work(kept)
-	if to == nil || hasGivenEnough || !e.canGive(t) || t.StableCounts {
+	if to == nil || hasGivenEnough || !e.canGive(t) || t.StableCounts || e.found.Fails() {
 		return t
 	}
 	return to

@@ -21,6 +21,12 @@ type rung struct {
 	inner      *Effort          // nil between two efforts
 }
 
+func (r *rung) addViolated(name string) {
+	if !slices.Contains(r.result.Violated, name) {
+		r.result.Violated = append(r.result.Violated, name)
+	}
+}
+
 // search goes on with a setting, until it ends or has clearly had more than its forecast.
 func (c *climber) search(on *smaller.Rung, forecast search.Work) error {
 	t, r := c.turn, c.rungOf(on)
@@ -35,6 +41,7 @@ func (c *climber) search(on *smaller.Rung, forecast search.Work) error {
 	inner.expected = c.winner
 	until := inner.Spent() + max(forecast-search.Work(r.Work), overrun.Of(inner.Spent()), firstTry.Of(t.Unit))
 	hasMore := inner.RunUntil(func() bool { return inner.Spent() >= until || c.IsDone() })
+	c.liftUnrepeated(r)
 	furthest := inner.furthest(c.winner, c.last)
 	c.setCost(r.Rung, furthest)
 	// Twins report the caveats of their property, so these must not be an accident of a small sample.
@@ -54,7 +61,8 @@ func (c *climber) rungOf(on *smaller.Rung) *rung {
 		return c.open[i]
 	}
 	sys, _ := c.effort.Space.System(on.Setting) // the ladder has made it before
-	r := &rung{Rung: on, result: verdict.Smaller{Lowered: on.Setting, System: &sys}, properties: SameIn(&sys, c.Properties)}
+	properties := slices.DeleteFunc(SameIn(&sys, c.Properties), func(p model.Property) bool { return !c.effort.DeservesWork(p) })
+	r := &rung{Rung: on, result: verdict.Smaller{Lowered: on.Setting, System: &sys}, properties: properties}
 	c.open = append(c.open, r)
 	return r
 }
@@ -102,11 +110,11 @@ func (c *climber) conclude(r *rung) error {
 	case !isViolated:
 		c.measure(r, inner.won, e.describe(&r.result, r.properties, a))
 	default:
-		if err := e.enlarge(c.turn, a.Shown, r.Setting, path); err != nil {
+		if err := e.Enlarge(c.turn, a.Shown, r.Setting, path); err != nil {
 			return err
 		}
 		if !IsStarved(a.Shown, r.Setting, name) {
-			r.result.Violated = append(r.result.Violated, name)
+			r.addViolated(name)
 		}
 		r.properties, r.Work = Without(r.properties, name), 0
 		r.HasEnded = name == search.NoPanic || len(r.properties) == 0 || e.found.IsViolated()
@@ -179,7 +187,7 @@ func (e *Effort) describe(result *verdict.Smaller, properties []model.Property, 
 		if r.Verdict == verdict.Holds && !isSometimes && !d.Evidence.Properties[r.Name].IsVacuous() {
 			result.Holds = append(result.Holds, r.Name)
 		}
-		if r.Verdict != verdict.Holds && e.found.Properties[r.Name].IsReached {
+		if r.Verdict == verdict.NotReached && e.found.Properties[r.Name].IsReached {
 			result.Unreached = append(result.Unreached, r.Name)
 		}
 	}
@@ -210,13 +218,13 @@ func timerNames(sys *model.System, e search.Evidence) (names []string) {
 	return slices.Compact(names)
 }
 
-// enlarge finds out whether a violation in a smaller setting is one of the system.
+// Enlarge finds out whether a violation in a smaller setting is one of the system.
 //
 // Lower budgets and fewer agents prove nothing by themselves: a run can end only because it has no
 // timeout left, and two agents have no quorum after a crash. So the path must be possible with
 // these values restored. For an infinite run, it is enough if fair moves lead from the path to
 // another violation.
-func (e *Effort) enlarge(t *Turn, found *search.Search, setting smaller.Setting, path hunt.Script) error {
+func (e *Effort) Enlarge(t *Turn, found *search.Search, setting smaller.Setting, path hunt.Script) error {
 	if err := e.Confirm(t, path); err != nil || e.found.IsViolated() {
 		return err
 	}

@@ -164,7 +164,7 @@ func (c *Continuation) End() *effort.Answer {
 	if f.IsViolated() {
 		return c.answer
 	}
-	if f.Proof == nil {
+	if f.Proof == nil && !f.Fails() {
 		return nil
 	}
 	*f = f.With(verdict.Of(s, true))

@@ -26,7 +26,7 @@ func (c *check) descend(e *effort.Effort, t *effort.Turn, most search.Work) erro
 	d := &descent{check: c, turn: t, isSafe: map[string]bool{}}
 	d.isWanted = func() bool {
 		t.Unpaid = t.Work()
-		return t.Work() < most && !c.hasBestProof(e)
+		return t.Work() < most && !c.hasBestProof(e) && !e.Findings().Fails()
 	}
 	for d.limit = effort.FirstDescent.Of(t.Unit); d.isWanted(); d.limit *= 4 {
 		d.hasLackedWork = false
@@ -135,7 +135,8 @@ func (c *check) isValid(setting smaller.Setting) bool {
 }
 
 // try reports whether the broken twin fails in a setting: by the moves of a script or, unless wants is nil, in an effort; see effort.Turn.Ask.
-// A path on which the fixed twin fails, too, only shows that the setting is too small for the algorithm.
+// A path on which the fixed twin fails, too, is a violation of that twin, or shows that the
+// setting is too small for the algorithm.
 func (c *check) try(t *effort.Turn, setting smaller.Setting, script hunt.Script, wants func(search.Work) bool) (_ failure, fails bool, err error) {
 	if !c.isValid(setting) {
 		return failure{}, false, nil
@@ -155,6 +156,9 @@ func (c *check) try(t *effort.Turn, setting smaller.Setting, script hunt.Script,
 	}
 	other, _ := c.fixed.Space.System(setting)
 	s, err = t.Follow(&other, c.checkedIn(c.fixed), found.script)
+	if err == nil && s.Violated() != "" && c.effort != nil {
+		return found, false, c.effort.Enlarge(t, s, setting, found.script)
+	}
 	return found, err == nil && s.Violated() == "", fatal(err)
 }
 

@@ -47,6 +47,8 @@ const (
 	LostActivity     Kind = "lost-activity"
 	LostAgents       Kind = "lost-agents"
 	Uncompared       Kind = "uncompared"
+
+	UnrepeatedViolation Kind = "unrepeated"
 )
 
 // addCaveats adds the caveats that follow from the evidence, and then those of the findings, which replace any of the same kind and property.

@@ -56,7 +56,13 @@ func TestDecide(t *testing.T) {
 		{"a violation as plain Go", changes(prove, func(f *Findings) { f.PlainGo = "safe" }), Violated, nil},
 		{"an idle system", changes(func(f *Findings) { f.IsComplete, f.IsActive = true, false }), Untested, nil},
 		{"an idle fix", changes(func(f *Findings) { f.IsComplete, f.IsActive, f.IsFix = true, false, true }), Holds, []Kind{IdleMessages}},
-		{"a real violation without a path", changes(func(f *Findings) { f.Spurious = []Spurious{{Property: "safe"}} }), Incomplete, []Kind{SmallerViolation}},
+		{"a real violation without a path", changes(func(f *Findings) { f.Unrepeated = []Unrepeated{{Property: "safe"}} }), Incomplete, []Kind{UnrepeatedViolation}},
+		{"the same at a time limit", changes(func(f *Findings) {
+			f.Unrepeated, f.EndedBy = []Unrepeated{{Property: "safe"}}, search.OutOfTime
+		}), Incomplete, []Kind{UnrepeatedViolation}},
+		{"a panic without a path, beside a proof", changes(prove, func(f *Findings) {
+			f.Unrepeated = []Unrepeated{{Property: search.NoPanic, Lowered: map[string]int{"rounds": 1}}}
+		}), Incomplete, []Kind{UnrepeatedViolation}},
 	} {
 		f := sample()
 		for _, change := range test.changes {

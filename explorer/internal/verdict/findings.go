@@ -18,6 +18,8 @@ import (
 type Findings struct {
 	Direct // by searches of the system itself
 
+	Unrepeated []Unrepeated
+
 	Proof     *Proof          // of an over-approximation, or nil
 	Refuted   map[string]bool // the sometimes properties that an over-approximation cannot reach
 	Spurious  []Spurious
@@ -105,7 +107,7 @@ type Counts struct {
 type Spurious struct {
 	Property    string   // search.NoPanic for a panic
 	Moves       []string // the result of MovesOf; nil if no path was found
-	Relaxations []string // clauses; nil if the over-approximation has no more paths, so that the system has some such violation
+	Relaxations []string // clauses; at least one
 }
 
 // MovesOf returns the moves of a path in words.
@@ -180,6 +182,7 @@ func (f Findings) With(other Findings) Findings {
 		f.Proof = other.Proof
 	}
 	f.Refuted = merged(f.Refuted, other.Refuted, or)
+	f.Unrepeated = slices.Concat(f.Unrepeated, other.Unrepeated)
 	f.Spurious = slices.Concat(f.Spurious, other.Spurious)
 	f.Obstacles = slices.Concat(f.Obstacles, other.Obstacles)
 	f.Smaller = slices.Concat(f.Smaller, other.Smaller)

@@ -40,16 +40,17 @@ func WhyOpen(p model.Property, f *Findings, needsSize bool) string {
 	found := f.Properties[p.Name]
 	isOfRuns := p.Kind.Liveness() || p.Kind == model.KindAtEnd
 	ofSystem := slices.DeleteFunc(slices.Clone(f.Obstacles), func(o Obstacle) bool { return !o.IsOfSystem })
-	unrepeated := slices.IndexFunc(f.Spurious, func(s Spurious) bool { return s.Property == p.Name })
 	switch {
+	case f.IsUnrepeated(p.Name):
+		return "a proof has met a violation, which no search has repeated"
+	case f.Fails():
+		return "the rest of the effort has gone into the path to a violation of another property"
 	case found.AwaitsAtHalt:
 		return "it is still pending where an agent halts"
 	case f.IsExhausted && f.HasCrossed:
 		return "nothing beyond the boundary is explored"
 	case p.Kind == model.KindSometimes:
 		return "no search has reached it, and none has shown that it cannot be reached"
-	case isOfRuns && unrepeated >= 0:
-		return f.Spurious[unrepeated].text()
 	case isOfRuns && p.Stop == nil && !found.ReadsNetwork && len(ofSystem) > 0:
 		return ofRunsText(p.Kind) + " needs all states, and " + mostTelling(ofSystem).text(needsSize)
 	case isOfRuns:
@@ -99,9 +100,6 @@ func (s Spurious) text() string {
 	if moves := s.Moves; len(moves) > 0 {
 		const mostNamed = 3
 		path += fmt.Sprintf(" of %s (at its end: %s)", printable.Plural(int64(len(moves)), "move"), strings.Join(moves[max(0, len(moves)-mostNamed):], ", "))
-	}
-	if s.Relaxations == nil {
-		return "a proof has met " + path + " to a violation, which no search has repeated"
 	}
 	return fmt.Sprintf("the cheapest proof fails on %s that is impossible here, because it needs that %s", path, printable.Enumerate(s.Relaxations, "or"))
 }

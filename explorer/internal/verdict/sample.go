@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/model"
@@ -33,7 +32,6 @@ func (j *judge) checkSample() {
 		}
 	}
 	j.checkSmaller()
-	j.checkSpurious()
 }
 
 // checkLiveness adds the caveats for a property of infinite runs that an effort has not decided.
@@ -70,25 +68,10 @@ func (j *judge) checkSmaller() {
 	isNamed := map[string]bool{}
 	for _, s := range slices.Backward(j.found.Smaller) {
 		for _, name := range s.Violated {
-			if !isNamed[name] && j.Of(name) != Holds {
+			if !isNamed[name] && j.Of(name) != Holds && !j.found.IsUnrepeated(name) {
 				j.add(SmallerViolation, name, "%q is violated with %s: check that this setting is too small for the algorithm", name, s.Lowered)
 			}
 			isNamed[name] = true
 		}
-	}
-}
-
-// checkSpurious adds a caveat for each open property with a counterexample that cannot be spurious, but that no search has repeated.
-func (j *judge) checkSpurious() {
-	for _, s := range j.found.Spurious {
-		if s.Relaxations != nil || j.Of(s.Property) == Holds {
-			continue
-		}
-		path := ""
-		if len(s.Moves) > 0 {
-			path = ", after these moves: " + strings.Join(s.Moves, ", ")
-		}
-		j.Caveats = slices.DeleteFunc(j.Caveats, func(c Caveat) bool { return c.Kind == SmallerViolation && c.Property == s.Property })
-		j.add(SmallerViolation, s.Property, "a proof has met a violation of %q%s; no search has repeated it: raise the effort", s.Property, path)
 	}
 }

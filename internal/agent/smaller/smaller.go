@@ -192,6 +192,13 @@ func (s Setting) LowersTimeouts() bool {
 	return isLowered
 }
 
+// LowersAgents reports whether a setting has fewer agents, or starts fewer.
+func (s Setting) LowersAgents() bool {
+	_, hasFewer := s[agents]
+	_, startsFewer := s[starts]
+	return hasFewer || startsFewer
+}
+
 // SizesOf returns the part of a setting that lowers parameters with model.Param.IsSize.
 func (s *Space) SizesOf(setting Setting) Setting {
 	sizes := Setting{}

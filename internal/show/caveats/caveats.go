@@ -19,6 +19,7 @@ func Kinds() []explorer.CaveatKind {
 		explorer.CaveatPreventedFault, explorer.CaveatIdleTimer, explorer.CaveatIgnoredActions, explorer.CaveatIdleObserver, explorer.CaveatHalt, explorer.CaveatPlainGo,
 		explorer.CaveatOtherVersion,
 		explorer.CaveatIdleMessages, explorer.CaveatUnreached, explorer.CaveatUnprovedLiveness, explorer.CaveatStall, explorer.CaveatSmallerViolation,
+		explorer.CaveatUnrepeated,
 		explorer.CaveatOtherSetting, explorer.CaveatOtherProperty, explorer.CaveatLostActivity, explorer.CaveatLostAgents, explorer.CaveatUncompared,
 	}
 }

@@ -15,6 +15,10 @@ import (
 // headline returns Result.Brief and Result.Headline.
 func headline(r *explorer.Report) (brief, whole string) {
 	v := r.Violation
+	if failure := Unrepeated(r); v == nil && failure != "" {
+		whole = string(r.Verdict) + ": " + failure
+		return whole, whole
+	}
 	if v == nil {
 		whole = printable.Line(string(r.Verdict) + conditions(r) + ": " + outcome(r))
 		return whole, whole
@@ -30,6 +34,21 @@ func headline(r *explorer.Report) (brief, whole string) {
 	reason, limit := printable.Shorten(printable.FirstLine(v.Reason), longestReason), timeouts.RestsOn(r.TimeoutLimit)
 	return printable.Line(text + limit), printable.Line(text + ": " + reason + limit)
 }
+
+// Unrepeated says which properties of a report fail without a path, or returns "".
+func Unrepeated(r *explorer.Report) string {
+	names := caveats.Unrepeated(r)
+	switch len(names) {
+	case 0:
+		return ""
+	case 1:
+		return printable.Line(quoted(names, "and") + " " + FailsWithoutPath)
+	}
+	return printable.Line(quoted(names, "and") + " fail, but no path to a violation was found")
+}
+
+// FailsWithoutPath is the Remark of a property with an explorer.CaveatUnrepeated.
+const FailsWithoutPath = "fails, but no path to its violation was found"
 
 func isService(r *explorer.Report) bool { return servicetest.IsSetting(r.Setting) }
 

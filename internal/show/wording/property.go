@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -23,10 +24,13 @@ type Property struct {
 // NeverTested is the Remark of a property that has applied to no state.
 const NeverTested = "never tested"
 
-func property(e *explorer.Effort, p explorer.PropertyReport) Property {
+func property(r *explorer.Report, p explorer.PropertyReport) Property {
 	remark := tested(p)
-	if e != nil {
-		remark = cmp.Or(byEffort(e, p), remark)
+	switch {
+	case slices.Contains(caveats.Unrepeated(r), p.Name):
+		remark = FailsWithoutPath
+	case r.Effort != nil:
+		remark = cmp.Or(byEffort(r.Effort, p), remark)
 	}
 	return Property{Name: printable.Line(p.Name), Kind: p.Kind, Verdict: p.Verdict, Remark: printable.Line(remark)}
 }

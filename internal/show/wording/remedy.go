@@ -36,7 +36,7 @@ func remedy(r *explorer.Report, reader Reader) string {
 		return forecast(found) + ": " + proveLowered(r, reader)
 	case found.Lowered != nil: // an earlier release has stored the report
 		return "to extend the proof to a larger setting, " + proveLowered(r, reader)
-	case r.Effort.Factors != nil:
+	case len(r.Effort.Factors) > 0:
 		return "more effort will probably not help: lower " + printable.Line(r.Effort.Factors[0].Name)
 	case reader.Reader == knob.Test && len(r.Effort.Smaller) == 0:
 		return noForecast + "give the case a model.Algorithm whose sizes have IsSize, so that smaller settings are proved"

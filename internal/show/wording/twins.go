@@ -23,7 +23,9 @@ func twins(r *explorer.TwinsReport, reader Reader) string {
 	switch still := r.Fixed.Violation; {
 	case still != nil && still.Property == v.Property:
 		return name + " is not fixed: the fixed twin fails after " + plural(still.Moves, "move")
-	case r.Fixed.Verdict == explorer.Violated:
+	case slices.Contains(caveats.Unrepeated(r.Fixed), v.Property):
+		return name + " is not fixed: the fixed twin " + FailsWithoutPath
+	case caveats.Fails(r.Fixed):
 		return "the fixed twin violates another property than " + name
 	case v.IsOnlyAsPlainGo:
 		return name + " is not proved to be fixed: the broken twin fails only as plain Go, and those runs are a sample, which can prove nothing"

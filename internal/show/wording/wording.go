@@ -55,7 +55,7 @@ func Of(r *explorer.Report, reader Reader) Result {
 	}
 	result.Brief, result.Headline = headline(r)
 	for _, p := range r.Properties {
-		result.Properties = append(result.Properties, property(r.Effort, p))
+		result.Properties = append(result.Properties, property(r, p))
 	}
 	if step := nextStep(r, reader); step != "" {
 		result.Next = []string{"next: " + step}
@@ -90,7 +90,7 @@ func notes(r *explorer.Report, reader knob.Reader) (lines []string) {
 
 // open returns Result.Open.
 func open(r *explorer.Report, reader Reader) (lines []string) {
-	if r.Effort == nil || r.Violation != nil {
+	if r.Effort == nil || r.Violation != nil || caveats.Unrepeated(r) != nil {
 		return nil
 	}
 	var reasons []string
@@ -105,7 +105,7 @@ func open(r *explorer.Report, reader Reader) (lines []string) {
 		lines = append(lines, printable.Line("no proof of "+quoted(names[why], "or")+": "+why))
 	}
 	for _, v := range smallerViolations(r.Effort) {
-		text := fmt.Sprintf("%q is violated with %s, but that path is no violation here", v.property, v.setting)
+		text := fmt.Sprintf("%q is violated with %s, but no such path was found here", v.property, v.setting)
 		if command := reader.explore(v.flags...); command != "" {
 			text += "; to see it, run " + command
 		}
@@ -121,6 +121,8 @@ func FurtherEffort(e *explorer.Effort) int { return 4 * e.Amount }
 func nextStep(r *explorer.Report, reader Reader) string {
 	isIncomplete := r.Verdict == explorer.Incomplete
 	switch {
+	case caveats.Unrepeated(r) != nil:
+		return stepToPath(r, reader)
 	case isIncomplete && r.Effort != nil && r.Effort.Stalls != nil:
 		return "follow the path of the stall"
 	case remedy(r, reader) != "":
@@ -154,6 +156,18 @@ func nextStep(r *explorer.Report, reader Reader) string {
 		return faultsToCheck(r.Effort) + ", try " + reader.Name(knob.Faults)
 	}
 	return ""
+}
+
+// stepToPath returns the next step after a violation without a path.
+func stepToPath(r *explorer.Report, reader Reader) string {
+	const smaller = "to get its path, lower the number of agents, requests or faults, or "
+	switch {
+	case r.EndedBy().IsEarly() && !r.Endless:
+		return smaller + "let the effort run to its end"
+	case reader.Further != "":
+		return smaller + "run " + reader.Further
+	}
+	return smaller + "search with a higher effort"
 }
 
 func plural[N int | int64](n N, noun string) string { return printable.Plural(int64(n), noun) }
