@@ -14,7 +14,6 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/knob"
-	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
@@ -143,15 +142,10 @@ func (agentsSubject) Search(c *command.Call, sys *model.System, o explorer.Optio
 	}
 	meter := showProgress(c, &o, advice)
 	defer meter.Clear()
-	var r *explorer.Report
-	var err error
 	if processes > 0 || machines > 0 {
-		r, err = exploreTogether(c, sys, o, processes, machines)
-	} else {
-		r, err = explorer.Explore(c.Context, *sys, o)
+		return exploreTogether(c, sys, o, processes, machines)
 	}
-	reported.KeepToDepth(o.Depth, sys, r)
-	return r, err
+	return explorer.Explore(c.Context, *sys, o)
 }
 
 // showProgress makes a search show its progress on standard error, except with --quiet. The caller

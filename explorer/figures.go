@@ -69,19 +69,19 @@ func (r *reporter) figures(report *Report) []figure.Figure {
 	if !showsPath {
 		return []figure.Figure{roles}
 	}
-	return []figure.Figure{pathFigure(sys, report, r.opts.Depth), roles}
+	return []figure.Figure{pathFigure(sys, report), roles}
 }
 
 // pathFigure adds the story to the violation of a report, and returns its picture.
-func pathFigure(sys *model.System, report *Report, depth *int) figure.Figure {
+func pathFigure(sys *model.System, report *Report) figure.Figure {
 	v := report.Violation
-	told := v.tell(sys, depth)
+	told := v.tell(sys)
 	v.Story = told.Encode()
 	path := figure.OfPath(told)
 	path.Caption = failureOf(report)
 	return path
 }
 
-func (v *Violation) tell(sys *model.System, depth *int) *story.Story {
-	return walk.AlongWithin(depth, sys, v.Start, trace.Path{Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}, v.Reason)
+func (v *Violation) tell(sys *model.System) *story.Story {
+	return walk.Along(sys, v.Start, trace.Path{Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}, v.Reason)
 }

@@ -123,7 +123,7 @@ func markFix(v *Violation, ofBroken, ofFixed *smaller.Space, setting smaller.Set
 	if text == "" {
 		return
 	}
-	told := v.tell(&broken, nil)
+	told := v.tell(&broken)
 	told.Steps[index].Fix = text
 	v.Story = told.Clean().Encode()
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/sys/sweeps"
@@ -204,10 +203,6 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 	}
 	if why := whyStopped(interrupt, limit, c.Options, report); why != "" {
 		failure = strings.TrimSuffix(why+"\n"+failure, "\n")
-	}
-	showsPath := failure != "" || testing.Verbose() || outcome.IsWanted()
-	if showsPath {
-		reported.KeepToDepth(options.Depth, &c.System, report)
 	}
 	record(t, "", nameOf(t), &c.System, report, failure)
 	if failure == "" {

@@ -1,70 +1,92 @@
 package walk
 
 import (
-	"math"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/internal/agent/version"
-	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
-	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
 
-// usage knows which fields each kind of message uses.
+// usage contains the fields that each kind of message uses.
 //
-// All kinds often share one struct, of which each sets a few fields. The other zeros mean nothing. A
-// field counts as used if it is not zero in some message of its kind, on a path or in a sample of runs.
-type usage struct {
-	sys   *model.System // has the properties, which that of the stepper can lack
-	path  trace.Outcome
-	depth int // the most moves of a sampled run, counted from the start of the path
-
-	used      map[fieldOfKind]bool
-	known     map[string]bool // the encoded bodies that have been read
-	isSampled bool
-}
+// All kinds often share one struct, of which each sets a few fields. The other zeros mean nothing.
+// A field counts as used if it is not zero in some message of its kind on a path.
+type usage map[fieldOfKind]bool
 
 type fieldOfKind struct{ kind, field string }
 
-func newUsage(sys *model.System, o trace.Outcome) *usage {
-	u := &usage{sys: sys, path: o, depth: math.MaxInt, used: map[fieldOfKind]bool{}, known: map[string]bool{}}
-	u.read(o.Start.Envelopes())
+func usageOf(o trace.Outcome) usage {
+	envelopes := slices.Clone(o.Start.Envelopes())
 	for _, choice := range o.Made {
-		u.read(choice.Sent)
+		envelopes = append(envelopes, choice.Sent...)
+	}
+	u := usage{}
+	isKnown := map[string]bool{}
+	for i, e := range envelopes {
+		if !isKnown[e.Body] {
+			isKnown[e.Body] = true
+			u.learn(o.Stepper.Messages(envelopes[i : i+1])[0].Body)
+		}
 	}
 	return u
 }
 
-// has reports whether a kind uses a field. It takes the sample only if the path cannot tell.
-func (u *usage) has(kind, field string) bool {
-	key := fieldOfKind{kind, field}
-	if !u.used[key] && !u.isSampled {
-		u.isSampled = true
-		sample(u.sys, u.path, u.depth, u.read)
-	}
-	return u.used[key]
-}
-
-func (u *usage) read(envelopes []call.Envelope) {
-	for i, e := range envelopes {
-		if !u.known[e.Body] {
-			u.known[e.Body] = true
-			u.learn(u.path.Stepper.Messages(envelopes[i : i+1])[0].Body)
-		}
-	}
-}
-
-func (u *usage) learn(body any) {
+func (u usage) learn(body any) {
 	body = version.Own(body)
 	kind := kindOf(body)
 	for _, f := range canonical.Brief(body) {
-		if !isZero(body, f) {
-			u.used[fieldOfKind{kind, f.Name}] = true
+		if !isBlank(body, f) {
+			u[fieldOfKind{kind, f.Name}] = true
 		}
 	}
 }
+
+// shown returns those fields of a body that its text has. A nested struct that is all zero becomes
+// one field. A nil usage leaves out no other.
+func (u usage) shown(body any, kind string, fields []canonical.Field) (shown []canonical.Field) {
+	const few = 3
+	showsAll := u == nil || len(fields) <= few || typeName(body) == kind
+	outermost := map[string]bool{}
+	for _, f := range fields {
+		name, _, _ := strings.Cut(f.Name, ".")
+		outermost[name] = true
+	}
+	for _, f := range fields {
+		isTelling := u[fieldOfKind{kind, f.Name}]
+		if name := blankStruct(body, fields, f.Name); name != "" {
+			f = canonical.Field{Name: name, Text: "{}"}
+		} else if !isZero(body, f) {
+			isTelling = true
+		}
+		isOneOfFew := len(outermost) <= few && outermost[f.Name]
+		isShown := showsAll || isOneOfFew || isTelling
+		if isShown && !slices.Contains(shown, f) {
+			shown = append(shown, f)
+		}
+	}
+	return shown
+}
+
+// typeName returns the name of the type of a body that has fields.
+func typeName(body any) string { return reflect.Indirect(reflect.ValueOf(body)).Type().Name() }
+
+// blankStruct returns the name of the outermost nested struct that contains a field and is all
+// zero, or "".
+func blankStruct(body any, fields []canonical.Field, name string) string {
+	for i, r := range name {
+		isSetInside := func(f canonical.Field) bool { return strings.HasPrefix(f.Name, name[:i+1]) && !isBlank(body, f) }
+		if r == '.' && !slices.ContainsFunc(fields, isSetInside) {
+			return name[:i]
+		}
+	}
+	return ""
+}
+
+// isBlank reports whether a field of a body is zero or empty, even if that value has a name.
+func isBlank(body any, f canonical.Field) bool { return f.Zero || isZero(body, f) }
 
 // isZero reports whether a field of a body is zero or empty. A constant with a name is not: an answer
 // that is Abort in every run can be the bug.

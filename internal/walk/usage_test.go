@@ -1,7 +1,6 @@
 package walk_test
 
 import (
-	"errors"
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/walk"
@@ -44,58 +43,69 @@ func (a tally) Actions() []model.Action[int, query] {
 
 var staleRead = trace.Path{Steps: stepsOf("{Read;1->1}", "{Answer;1->1}")}
 
-func TestAZeroIsShownIfAnotherRunHasAValueThere(t *testing.T) {
-	sys := &model.System{Agents: []model.Node{model.Named("client", model.Of(tally{func(int) {}}))}}
+func TestAStoryCallsNoHandlerBeyondItsPath(t *testing.T) {
+	highest := 0
+	sys := &model.System{Agents: []model.Node{model.Of(tally{func(n int) { highest = max(highest, n) }})}}
 	replay, err := trace.Replay(sys, staleRead)
 	if err != nil {
 		t.Fatal(err)
 	}
 	found, replayed := walk.Along(sys, nil, staleRead, ""), walk.OfReplay(sys, replay, nil)
-	for i, want := range []string{"Read", "Answer Value 0"} {
+	for i, want := range []string{"Read", "Answer"} {
 		if found.Steps[i].What != want || replayed.Steps[i].What != want {
 			t.Errorf("a message is %q, and in a replay %q, want %q", found.Steps[i].What, replayed.Steps[i].What, want)
 		}
 	}
+	if highest != 0 {
+		t.Errorf("a handler gets the state %d, which is not on the path", highest)
+	}
 }
 
-func TestTheSampleStopsAtViolationsAndAtTheBoundary(t *testing.T) {
-	isSmall := func(v model.View) bool { return model.StateOf[int](v, 1) < 2 }
-	check := func(v model.View) error {
-		if isSmall(v) {
-			return nil
-		}
-		return errors.New("too large")
+type (
+	job struct {
+		Client string
+		Serial int
 	}
-	for name, sys := range map[string]model.System{
-		"a boundary": {Boundary: isSmall},
-		"a state":    {Properties: []model.Property{model.Always("small", check)}},
-		"a move":     {Properties: []model.Property{model.EveryStep("small", func(_, after model.View) error { return check(after) })}},
+	ownType struct {
+		A, B, C int
+		Job     job
+	}
+	narrow struct {
+		Type string
+		N    int
+		Job  job
+	}
+	broad struct {
+		narrow
+		M int
+	}
+)
+
+func (n narrow) Kind() string { return n.Type }
+
+func TestWhichZerosAMessageShows(t *testing.T) {
+	for _, test := range []struct {
+		bodies []any  // on one path
+		want   string // the text of the first
+	}{
+		{[]any{ownType{}}, "ownType A 0 B 0 C 0 Job {}"},
+		{[]any{ownType{Job: job{Serial: 1}}}, `ownType A 0 B 0 C 0 Job.Client "" Job.Serial 1`},
+		{[]any{narrow{Type: "Put"}}, "Put N 0 Job {}"},
+		{[]any{narrow{Type: "Job"}}, "Job N 0"},
+		{[]any{query{Type: "Answer"}, query{Type: "Answer", Value: 1}}, "Answer Value 0"},
+		{[]any{query{Type: "Answer"}, query{Type: "Write", Value: 1}}, "Answer"},
+		{[]any{broad{narrow{Type: "Put"}, 1}}, "Put M 1"},
+		{[]any{broad{narrow{Type: "Put"}, 1}, broad{narrow{Type: "Put", Job: job{"a", 1}}, 1}}, "Put Job {} M 1"},
 	} {
-		highest := 0
-		sys.Agents = []model.Node{model.Of(tally{func(n int) { highest = max(highest, n) }})}
-		walk.Along(&sys, nil, staleRead, "")
-		if highest != 1 {
-			t.Errorf("%s: the highest state that a handler gets is %d, want 1", name, highest)
+		sys := pairOf(false, "send", func(bool) (_ bool, sent []model.Message[any], _ bool) {
+			for _, body := range test.bodies {
+				sent = append(sent, model.Message[any]{To: 2, Body: body})
+			}
+			return true, sent, true
+		})
+		if got := along(sys, stepsOf("send 1"), "").Messages[0].Text; got != test.want {
+			t.Errorf("the first of %v is %q, want %q", test.bodies, got, test.want)
 		}
-	}
-}
-
-func TestTheSampleKeepsToTheDepth(t *testing.T) {
-	for depth, want := range []int{0, 0, 1, 2} {
-		highest := 0
-		counter := tally{func(n int) { highest = max(highest, n) }}
-		walk.AlongWithin(&depth, &model.System{Agents: []model.Node{model.Of(counter)}}, nil, staleRead, "")
-		if highest != want {
-			t.Errorf("at depth %d, the highest state that a handler gets is %d, want %d", depth, highest, want)
-		}
-	}
-}
-
-func TestTheSampleOfASmallSystemMakesFewCalls(t *testing.T) {
-	calls := 0
-	walk.Along(&model.System{Agents: []model.Node{model.Of(tally{func(int) { calls++ }})}}, nil, staleRead, "")
-	if calls > 100 {
-		t.Errorf("a system with 16 states gets %d calls of its action", calls)
 	}
 }
 
@@ -115,7 +125,7 @@ func TestValuesWithAMethodString(t *testing.T) {
 	if got := told.Note(0); got != "IsSet → true, Secret 0 → 7" {
 		t.Errorf("the changes are %s", got)
 	}
-	if got := told.Messages[0].Text; got != "answer Named secret" {
+	if got := told.Messages[0].Text; got != "answer A 0 B 0 C 0 Named secret" {
 		t.Errorf("the message is %s", got)
 	}
 }

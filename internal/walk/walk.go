@@ -25,18 +25,8 @@ type Walk struct{ Story *story.Story }
 // Along returns the story of a path from one of the start states. If there is only one, from can be nil. The reason is why the
 // path violates its property, if it has one. Moves that cannot be repeated are told as by Unrepeated.
 func Along(sys *model.System, from map[model.ID]string, p trace.Path, reason string) *story.Story {
-	return AlongWithin(nil, sys, from, p, reason)
-}
-
-// AlongWithin is Along for a search that is limited to a depth, unless that is nil. The runs that it
-// samples keep to the same limit.
-func AlongWithin(depth *int, sys *model.System, from map[model.ID]string, p trace.Path, reason string) *story.Story {
 	o, _ := trace.Replay(startingAt(sys, from), trace.Path{Steps: p.Steps}) // after an error, the walk ends early
-	words := WordsOfPath(sys, o)
-	if depth != nil {
-		words.usage.depth = *depth
-	}
-	s := tell(words, o, stepper.Failure{Property: p.Property, Reason: reason}, p.LoopFrom)
+	s := tell(WordsOfPath(sys, o), o, stepper.Failure{Property: p.Property, Reason: reason}, p.LoopFrom)
 	for i, step := range p.Steps {
 		if i == len(s.Steps) {
 			s.Steps = append(s.Steps, unrepeated(sys, step))

@@ -17,17 +17,17 @@ import (
 type Words struct {
 	sys   *model.System
 	namer canonical.Namer
-	usage *usage // nil if it is unknown
+	usage usage // nil if it is unknown
 }
 
-// WordsOf returns words that call no handler, and so show all fields of a message.
+// WordsOf returns words that know no path, and so show all fields of a message.
 func WordsOf(sys *model.System) Words { return Words{sys: sys, namer: Namer(sys)} }
 
 // WordsOfPath returns words that leave out the fields which a kind of message does not use. They use
 // the stepper of the replay.
 func WordsOfPath(sys *model.System, o trace.Outcome) Words {
 	w := WordsOf(sys)
-	w.usage = newUsage(sys, o)
+	w.usage = usageOf(o)
 	return w
 }
 
@@ -55,14 +55,10 @@ func (w Words) textOf(m model.Message[any]) (text string) {
 	if len(fields) == 1 && fields[0].Name == "" {
 		return contentText(kind, body, w.namer)
 	}
-	const few = 3
-	showsAll := len(fields) <= few || w.usage == nil
-	for _, f := range fields {
+	for _, f := range w.usage.shown(body, kind, fields) {
 		repeatsKind := f.Text == kind || f.Text == strconv.Quote(kind)
-		if f.Name == "" || repeatsKind {
-			continue
-		}
-		if showsAll || !isZero(body, f) || w.usage.has(kind, f.Name) {
+		isEmptyPayload := f.Name == kind && f.Text == "{}"
+		if f.Name != "" && !repeatsKind && !isEmptyPayload {
 			text += " " + strings.TrimPrefix(f.Name, kind+".") + " " + f.Text
 		}
 	}

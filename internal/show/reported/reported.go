@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
@@ -14,24 +13,10 @@ import (
 
 // Story returns the story of a violation. If the violation has none yet, Story repeats the path, and stores the story in it.
 func Story(sys *model.System, v *explorer.Violation) *story.Story {
-	return storyWithin(nil, sys, v)
-}
-
-// KeepToDepth stores the story of a report's violation if the search had a limit on its depth.
-// Handlers need not be ready for deeper states, and a later call of Story cannot know that limit.
-// The report can be nil.
-func KeepToDepth(depth *int, sys *model.System, r *explorer.Report) {
-	hasPath := r != nil && r.Violation != nil
-	if depth != nil && hasPath && servicetest.Of(sys) == nil {
-		storyWithin(depth, sys, r.Violation)
-	}
-}
-
-func storyWithin(depth *int, sys *model.System, v *explorer.Violation) *story.Story {
 	if s, err := story.Decode(v.Story); err == nil {
 		return s
 	}
-	s := walk.AlongWithin(depth, sys, v.Start, trace.Path{Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}, v.Reason)
+	s := walk.Along(sys, v.Start, trace.Path{Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}, v.Reason)
 	v.Story = s.Encode()
 	return s
 }
