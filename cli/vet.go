@@ -25,7 +25,7 @@ func vetCommand() *command.Command {
 
 It also reports where a pointer or an error in a state or a message is compared by its address, as errors.Is does, unless the package lists that constant in the Values of its system.
 
-It notes a model.Counter that is divided, or compared with a constant other than 0, because --shift assumes that neither happens. It also notes a method of an agent that has the signature of an optional one and nearly its name, such as Action for Actions. A note does not change the exit status.
+It notes a model.Counter that is divided, or compared with a constant other than 0, because --shift assumes that neither happens. It also notes a method of an agent that has the signature of an optional one and nearly its name, such as Action for Actions, and an unused result of a method that changes only a copy, such as WithFaults. A note does not change the exit status.
 
 The command needs Go: it builds ` + vetProgram + ` in the version of caulk that the current module requires, and runs it through go vet. For an editor or a script: go vet -vettool=$(which caulk-vet), which prints no notes for a package that is in the cache of go vet.
 

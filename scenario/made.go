@@ -15,39 +15,31 @@ import (
 // This file makes the systems of cases and twins that name an algorithm. After that, nothing tells
 // them from those with finished systems.
 
-// made returns the case with its System. Even with an error, its subtest has a name.
-func (c Case) made() (Case, error) {
+// made returns the case with its System, and notes for its report. Even with an error, its subtest
+// has a name.
+func (c Case) made() (_ Case, notes []string, _ error) {
 	switch {
 	case c.Algorithm != nil && isSet(c.System):
-		return c, errors.New("the case has both a System and an Algorithm: remove System, and set its network or faults in Change")
+		return c, nil, errors.New("the case has both a System and an Algorithm: remove System, and set its network or faults in Change")
 	case c.Algorithm != nil:
 		sys, err := c.Algorithm.System(c.Config)
 		if err != nil {
 			c.Name = cmp.Or(c.Name, c.Algorithm.Name)
-			return c, fmt.Errorf("the Algorithm of the case makes no system: %w", err)
+			return c, nil, fmt.Errorf("the Algorithm of the case makes no system: %w", err)
 		}
 		c.System, c.Options.Algorithm = sys, c.Algorithm
 	case isSet(c.Config):
-		return c, errors.New("the case has a Config but no Algorithm: set Case.Algorithm in place of System")
+		return c, nil, errors.New("the case has a Config but no Algorithm: set Case.Algorithm in place of System")
 	}
 	if c.Change != nil {
-		c.System = withOwnSetting(c.System)
+		before := ownCopy(c.System)
+		c.System = ownCopy(c.System)
 		c.Change(&c.System)
+		if isSameSystem(before, c.System) {
+			notes = []string{unchangedNote}
+		}
 	}
-	return c, nil
-}
-
-// withOwnSetting returns a system with copies of its starts, faults and budgets, because cases run
-// in parallel, and an algorithm can give the same ones to all its systems.
-func withOwnSetting(sys model.System) model.System {
-	budgets, starts := map[model.Budget]int{}, map[model.ID]string{}
-	maps.Copy(budgets, sys.Budgets)
-	maps.Copy(starts, sys.Starts)
-	sys.Budgets, sys.Starts = budgets, starts
-	for _, ids := range []*[]model.ID{&sys.Wipe, &sys.Restart, &sys.Crash, &sys.Upgrade} {
-		*ids = slices.Clone(*ids)
-	}
-	return sys
+	return c, notes, nil
 }
 
 func isSet(field any) bool { return !reflect.ValueOf(field).IsZero() }

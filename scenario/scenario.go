@@ -31,12 +31,13 @@ type Case struct {
 	Algorithm *model.Algorithm
 	Config    model.Config
 
-	// Change modifies the system before its search, and can be nil. Starts, Budgets and the lists of
-	// agents with faults are copies, and the two maps are not nil.
+	// Change modifies the system before its search, and can be nil. All slices and maps of that
+	// system are copies, and Starts and Budgets are not nil. A note says if it changes nothing.
 	//
-	// Smaller settings repeat what the flags of the command can change, too: these fields, Network,
-	// Lossy, TimersLast and SlowRestarts. After a change of Cuts, Upgrade, Drift or any code, an effort
-	// lowers only budgets, and a note says so. So choose properties with Options.Properties.
+	// Smaller settings repeat what the flags of the command can change, too: Starts, Budgets, Wipe,
+	// Restart, Crash, Network, Lossy, TimersLast and SlowRestarts. After a change of Cuts, Upgrade,
+	// Drift or any code, an effort lowers only budgets, and a note says so. So choose properties with
+	// Options.Properties.
 	Change func(sys *model.System)
 }
 
@@ -146,7 +147,7 @@ type Want struct {
 func Run(t *testing.T, cases []Case) {
 	t.Helper()
 	for _, c := range cases {
-		c, err := c.made()
+		c, notes, err := c.made()
 		name := c.Name
 		if name == "" {
 			name = strings.Join(trace.SettingOf(&c.System).Flags()[1:], " ")
@@ -164,7 +165,7 @@ func Run(t *testing.T, cases []Case) {
 			finish := outcome.Begin(t, nameOf(t), 1)
 			failure := inParallel(t, func(interrupt context.Context) string {
 				t.Helper()
-				return check(interrupt, t, c, timeLeft(t))
+				return check(interrupt, t, c, timeLeft(t), notes...)
 			})
 			finish(nil)
 			if failure != "" {
@@ -175,8 +176,8 @@ func Run(t *testing.T, cases []Case) {
 }
 
 // check returns a description of the failure, or "". left is the time until the deadline of go test,
-// which applies if the case has no MaxTime; 0: no deadline.
-func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) string {
+// which applies if the case has no MaxTime; 0: no deadline. The report gets the notes.
+func check(interrupt context.Context, t *testing.T, c Case, left time.Duration, notes ...string) string {
 	t.Helper()
 	c.System.Properties = c.System.AllProperties()
 	ctx, options, limit, cancel := limited(sweeps.Scope(interrupt), t, withDiagrams(c.Options), left)
@@ -203,6 +204,9 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 	}
 	if why := whyStopped(interrupt, limit, c.Options, report); why != "" {
 		failure = strings.TrimSuffix(why+"\n"+failure, "\n")
+	}
+	if report != nil {
+		report.Notes = append(report.Notes, notes...)
 	}
 	record(t, "", nameOf(t), &c.System, report, failure)
 	if failure == "" {

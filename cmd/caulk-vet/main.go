@@ -12,7 +12,8 @@
 //
 // It also notes a model.Counter that is divided, or compared with a constant
 // other than 0, and a method of an agent that has the signature of an optional
-// one and nearly its name, such as Action for Actions.
+// one and nearly its name, such as Action for Actions. It notes an unused
+// result of a method that changes only a copy, such as WithFaults.
 // A note does not change the exit status. The second form prints
 // no notes for a package whose result go vet takes from its cache.
 package main
@@ -34,7 +35,7 @@ func main() {
 	args := os.Args[1:]
 	for _, arg := range args {
 		if strings.HasSuffix(arg, ".cfg") || strings.HasPrefix(arg, "-V") || arg == "-flags" || arg == "help" {
-			unitchecker.Main(vet.Analyzer(), countersAnalyzer(), methodsAnalyzer()) // go vet calls; it ends the process
+			unitchecker.Main(vet.Analyzer(), countersAnalyzer(), methodsAnalyzer(), copiesAnalyzer()) // go vet calls; it ends the process
 		}
 	}
 	err := runGoVet(args)
@@ -58,11 +59,11 @@ func runGoVet(args []string) error {
 	goVet := func(flags ...string) *exec.Cmd {
 		return exec.Command("go", slices.Concat([]string{"vet", "-vettool=" + self}, flags, args)...)
 	}
-	cmd := goVet("-counters.report", "-methods.report")
+	cmd := goVet("-counters.report", "-methods.report", "-copies.report")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 	err = cmd.Run()
 	if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.ExitCode() != 1 {
 		return err
 	}
-	return goVet("-counters=false", "-methods=false").Run()
+	return goVet("-counters=false", "-methods=false", "-copies=false").Run()
 }

@@ -27,6 +27,14 @@ func TestMethods(t *testing.T) {
 	analysistest.Run(t, analysistest.TestData(), a, "./names")
 }
 
+func TestCopies(t *testing.T) {
+	a := copiesAnalyzer()
+	if err := a.Flags.Set("report", "true"); err != nil {
+		t.Fatal(err)
+	}
+	analysistest.Run(t, analysistest.TestData(), a, "./copies")
+}
+
 func TestNotesKeepTheExitStatus(t *testing.T) {
 	longtest.Require(t)
 	tool := filepath.Join(t.TempDir(), "caulk-vet.exe")
@@ -40,6 +48,7 @@ func TestNotesKeepTheExitStatus(t *testing.T) {
 		{[]string{tool, "./terms"}, 0, 12},
 		{[]string{tool, "./terms"}, 0, 12}, // from the cache
 		{[]string{tool, "./names"}, 0, 5},
+		{[]string{tool, "./copies"}, 0, 2},
 		{[]string{tool, "./impure"}, 1, 1},
 		{[]string{tool, "./missing"}, 1, 0},
 		{[]string{"go", "vet", "-a", "-vettool=" + tool, "./terms"}, 0, 12},

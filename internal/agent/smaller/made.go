@@ -6,5 +6,5 @@ import "github.com/caulk-go/caulk/model"
 // still the algorithm's. Only then does that name stand for the system in a command.
 func IsAsMade(sys *model.System) bool {
 	original := sys.Original()
-	return original != nil && sys.Name == original.Name && difference(sys, original) == ""
+	return original != nil && sys.Name == original.Name && Difference(sys, original) == ""
 }

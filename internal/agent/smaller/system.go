@@ -29,17 +29,19 @@ func (s *Space) use(algorithm *model.Algorithm) error {
 	if s.sys.Original() == nil || s.sys.Name != made.Name || !maps.Equal(s.sys.Params, made.Params) {
 		return fmt.Errorf("the system was not made by %s with these parameters: make it with Algorithm.System", algorithm.Name)
 	}
-	if field := difference(s.sys, &made); field != "" {
+	original := *s.sys.Original() // a new system has other closures, but its data must be equal
+	original.Cuts, original.Upgrade, original.Drift = made.Cuts, made.Upgrade, made.Drift
+	if field := Difference(s.sys, &original); field != "" {
 		return fmt.Errorf("the field %s of the system is not what %s makes", field, algorithm.Name)
 	}
 	s.algorithm, s.made = algorithm, made
 	return nil
 }
 
-// difference returns a field that was changed after the algorithm made a system, other than those of a trace.Setting, or "". A smaller
-// system would lack such a change, and could hold or be violated only for that reason. made is a new system of the same size.
-func difference(sys, made *model.System) string {
-	original := sys.Original()
+// Difference returns a field in which a system differs from an earlier copy of it, and which no
+// flag can change; or "". A smaller system would lack such a change, and could hold or be violated
+// only for that reason.
+func Difference(sys, original *model.System) string {
 	for _, field := range []struct {
 		name    string
 		isEqual bool
@@ -50,9 +52,9 @@ func difference(sys, made *model.System) string {
 		{"Fairness", slices.EqualFunc(sys.Fairness, original.Fairness, func(x, y model.Fairness) bool { return x.Strong == y.Strong && call.IsCopy(x.Class, y.Class) })},
 		{"Boundary", call.IsCopy(sys.Boundary, original.Boundary)},
 		{"Observer", call.IsCopy(sys.Observer, original.Observer)},
-		{"Cuts", reflect.DeepEqual(sys.Cuts, made.Cuts)},
-		{"Upgrade", slices.Equal(sys.Upgrade, made.Upgrade)},
-		{"Drift", sys.Drift == made.Drift},
+		{"Cuts", reflect.DeepEqual(sys.Cuts, original.Cuts)},
+		{"Upgrade", slices.Equal(sys.Upgrade, original.Upgrade)},
+		{"Drift", sys.Drift == original.Drift},
 	} {
 		if !field.isEqual {
 			return field.name
