@@ -216,6 +216,11 @@ func (r *reporter) addProperties(report *Report) (err error) {
 		}
 		report.Properties = append(report.Properties, p)
 	}
+	for _, p := range r.Sys.Model.Properties {
+		if r.decision.Of(p.Name) == "" {
+			report.LeftOut = append(report.LeftOut, p.Name)
+		}
+	}
 	return nil
 }
 

@@ -30,7 +30,8 @@ func Merge(reports []*Report) (*Report, error) {
 		Schema: Schema, Setting: first.Setting, Search: first.Search, Seed: first.Seed, Walks: new(int64),
 		Verdict: Incomplete, Assumptions: first.Assumptions, Bounds: []Bound{}, Properties: slices.Clone(first.Properties),
 		Reduce: append([]string{}, first.Reduce...), Unexercised: slices.Clone(first.Unexercised), Caveats: slices.Clone(first.Caveats),
-		Notes: []string{"shards can visit the same states, so the number of states is that of the largest shard"},
+		LeftOut: first.LeftOut,
+		Notes:   []string{"shards can visit the same states, so the number of states is that of the largest shard"},
 	}
 	for i, r := range reports {
 		if r.Shard.Of != first.Shard.Of || *r.Seed != *first.Seed || !slices.Equal(r.Flags(), first.Flags()) ||

@@ -100,6 +100,10 @@ type Report struct {
 	Properties   []PropertyReport `json:"properties"`    // in the order of the system
 	Violation    *Violation       `json:"violation"`
 
+	// LeftOut contains the names of the properties that Properties lacks, usually because
+	// Options.Properties has not selected them; or nil. The verdict says nothing about them.
+	LeftOut []string `json:"left_out,omitempty"`
+
 	// Effort is nil if the first search has soon ended, and without Options.Effort unless the search was endless. The counts above are those of the search
 	// that has decided the verdict or, if none has, of the deepest search breadth first.
 	Effort *Effort `json:"effort,omitempty"`

@@ -112,10 +112,21 @@ func (a *Algorithm) System(c Config) (System, error) {
 	if err := s.Check(); err != nil {
 		return System{}, fmt.Errorf("%s: %w", a.Name, err)
 	}
-	s.original = s.code()
-	s.original.Name, s.original.Drift = s.Name, s.Drift
-	s.original.Cuts, s.original.Upgrade = slices.Clone(s.Cuts), slices.Clone(s.Upgrade)
+	s.original = s.codeAndSetting()
 	return s, nil
+}
+
+// codeAndSetting returns a system with copies of the fields that Original describes.
+func (s *System) codeAndSetting() *System {
+	c := s.code()
+	c.Name, c.Params = s.Name, maps.Clone(s.Params)
+	c.Network, c.Lossy = s.Network, s.Lossy
+	c.TimersLast, c.SlowRestarts, c.Drift = s.TimersLast, s.SlowRestarts, s.Drift
+	c.Starts, c.OtherStarts = maps.Clone(s.Starts), slices.Clone(s.OtherStarts)
+	c.Wipe, c.Restart, c.Crash = slices.Clone(s.Wipe), slices.Clone(s.Restart), slices.Clone(s.Crash)
+	c.Cuts, c.Upgrade = slices.Clone(s.Cuts), slices.Clone(s.Upgrade)
+	c.Budgets = maps.Clone(s.Budgets)
+	return c
 }
 
 // code returns a system with copies of the fields that contain code: Agents, Observer, Properties, Assumptions, Fairness and Boundary.
@@ -127,8 +138,8 @@ func (s *System) code() *System {
 }
 
 // Original is only for caulk's engine.
-// It returns the fields with code, and Name, Drift, Cuts and Upgrade, as Algorithm.System has made
-// them, and nil for any other system.
+// It returns the code, the name, the parameters, the starts, the network, the faults and the timing
+// as Algorithm.System has made them, and nil for any other system.
 // The result must not be modified.
 func (s *System) Original() *System { return s.original }
 

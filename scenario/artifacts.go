@@ -140,7 +140,7 @@ func artifacts(stored, name string, sys *model.System, r *explorer.Report, failu
 		renamed := *sys
 		renamed.Name, named.Violation = name, new(*r.Violation)
 		told := reported.Story(sys, named.Violation)
-		told.Setting = title + " " + told.Setting
+		told.Setting = strings.TrimSpace(title + " " + told.Setting)
 		named.Violation.Story = told.Clean().Encode()
 		page := reported.Page{Name: name, Verdict: wording.OfTest(r).Headline, Report: text, Command: shell("replay", stored), Story: told, System: sys}
 		if err := addPath(files, &renamed, r.Violation, page); err != nil {

@@ -157,8 +157,8 @@ func (s Setting) Flags() []string {
 	return flags
 }
 
-// Allowed describes the faults that the setting allows, and how often. Reports without a
-// violation show it.
+// Allowed describes the faults that the setting allows, how often, and for which agents unless that
+// is all. Reports without a violation show it.
 func (s Setting) Allowed() string {
 	sys := model.System{Lossy: s.Lossy, Wipe: s.Wipe, Restart: s.Restart, Crash: s.Crash, Upgrade: s.Upgrade, Budgets: map[model.Budget]int{}}
 	for _, b := range model.AllBudgets() {
@@ -168,14 +168,18 @@ func (s Setting) Allowed() string {
 	}
 	var faults []string
 	for _, f := range model.Faults() {
+		whose := ""
+		if f.Agents != nil {
+			whose = printable.OnlyOf(f.Agents(&sys), s.Agents)
+		}
 		switch n, limited := sys.Budgets[f.Budget]; {
 		case !f.Allowed(&sys):
 		case !limited:
-			faults = append(faults, "any number of "+f.Budget.String())
+			faults = append(faults, "any number of "+f.Budget.String()+whose)
 		case n == 1:
-			faults = append(faults, "1 "+f.Noun)
+			faults = append(faults, "1 "+f.Noun+whose)
 		default:
-			faults = append(faults, fmt.Sprintf("%d %s", n, f.Budget))
+			faults = append(faults, fmt.Sprintf("%d %s%s", n, f.Budget, whose))
 		}
 	}
 	if len(faults) == 0 {

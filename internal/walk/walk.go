@@ -8,10 +8,10 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
-	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/internal/values/diff"
 	"github.com/caulk-go/caulk/model"
@@ -109,14 +109,8 @@ func addLanes(s *story.Story, sys *model.System, path []trace.Step) map[model.ID
 	return lanes
 }
 
-// SettingOf returns story.Story.Setting.
-func SettingOf(sys *model.System) string {
-	flags := timeouts.Flags(sys)
-	if sys.Name == "" {
-		flags = flags[2:] // --algo and its value
-	}
-	return trace.CommandLine(flags...)
-}
+// SettingOf returns story.Story.Setting. It is "" if no flags make the system.
+func SettingOf(sys *model.System) string { return trace.CommandLine(smaller.ExactFlags(sys)...) }
 
 // RoleOf returns story.Agent.Role.
 func RoleOf(n model.Node) string { return cmp.Or(n.Role(), model.StateName(n)) }

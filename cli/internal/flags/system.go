@@ -235,7 +235,10 @@ func setFaults(c *command.Call, sys *model.System) {
 		alone := *sys
 		alone.TimersLast = false // an error about it does not belong to this flag
 		alone.Budgets = map[model.Budget]int{b: Number(c, flag, 0, math.MaxInt32, sys.Budgets[b])}
+		forbidsFault := c.IsSet(flag) && b != model.Timeouts && alone.Budgets[b] == 0
 		switch {
+		case forbidsFault && alone.Check() != nil:
+			delete(sys.Budgets, b) // the fault cannot happen anyway
 		case c.IsSet(flag) && alone.Check() != nil:
 			c.Failf("--%s: %s", flag, alone.Check())
 		case c.IsSet(flag):

@@ -58,7 +58,10 @@ func OfRoles(setting string, agents []Agent) Figure {
 	if slices.ContainsFunc(agents, Agent.isOnPath) {
 		f.Legend += " Blue: the moves of the violation, with their numbers."
 	}
-	f.Setting = "Another setting can have other moves. This one is " + setting
+	f.Setting = "Another setting can have other moves."
+	if setting != "" {
+		f.Setting += " This one is " + setting
+	}
 	return f
 }
 

@@ -82,13 +82,17 @@ func outcome(r *explorer.Report) string {
 	case explorer.Incomplete:
 		return whyIncomplete(r)
 	}
+	checked := "every property"
+	if len(r.LeftOut) > 0 {
+		checked = ofAllProperties(r, len(r.Properties))
+	}
 	switch {
 	case isProved:
-		return "every property"
+		return checked
 	case r.Halted > 0:
-		return "every property, " + InAll(r.States) + ", but with " + Unhandled(r)
+		return checked + ", " + InAll(r.States) + ", but with " + Unhandled(r)
 	}
-	return "every property, " + InAll(r.States)
+	return checked + ", " + InAll(r.States)
 }
 
 func whyIncomplete(r *explorer.Report) string {

@@ -30,7 +30,7 @@ func premises(r *explorer.Report, reader Reader) (lines []string) {
 		return lines
 	}
 	e := cmp.Or(r.Effort, &explorer.Effort{})
-	unlimited := strings.Join(unlimitedFaults(e), ", ")
+	unlimited := strings.Join(unlimitedFaults(r), ", ")
 	switch {
 	case isService(r):
 		add("faults allowed", servicetest.FaultsText(r.Params))
@@ -46,11 +46,9 @@ func premises(r *explorer.Report, reader Reader) (lines []string) {
 			add("setting", setting(r.Setting))
 		}
 		lines = append(lines, faults(r.Setting))
-		add("proved", quoted(e.Proved, "and")+anyNumberOf(e)+anyClocks(e))
+		add("proved", quoted(e.Proved, "and")+anyNumberOf(r)+anyClocks(e))
 	}
-	if reader.Reader == knob.Test { // the title of the command says so
-		add("only some agents can fail", failingAgents(without(r.Setting, e.AnyNumberOf)))
-	}
+	add("not checked", leftOut(r))
 	if reader.IsVerbose && e.Proved != nil {
 		add("proved by", method(r))
 	}
@@ -63,6 +61,19 @@ func premises(r *explorer.Report, reader Reader) (lines []string) {
 	}
 	add("Note", r.NeverHappened)
 	return lines
+}
+
+// leftOut counts and names the properties that the options have not selected, or returns "".
+func leftOut(r *explorer.Report) string {
+	if len(r.LeftOut) == 0 {
+		return ""
+	}
+	return ofAllProperties(r, len(r.LeftOut)) + ", " + quoted(r.LeftOut, "and")
+}
+
+// ofAllProperties returns "1 of 3 properties".
+func ofAllProperties(r *explorer.Report, some int) string {
+	return fmt.Sprintf("%d of %d properties", some, len(r.Properties)+len(r.LeftOut))
 }
 
 // assumptions returns what the verdict of a report without a path rests on.
@@ -130,26 +141,6 @@ func faults(s trace.Setting) string {
 	return s.Allowed()
 }
 
-// failingAgents names the agents of each fault that not all can have, or returns "".
-func failingAgents(s trace.Setting) string {
-	var parts []string
-	add := func(b model.Budget, agents []model.ID) {
-		limit, isLimited := s.Budgets[b.String()]
-		isAllowed := len(agents) > 0 && (!isLimited || limit > 0)
-		if isAllowed && len(agents) < s.Agents {
-			var names []string
-			for _, id := range agents {
-				names = append(names, fmt.Sprint("agent ", id))
-			}
-			parts = append(parts, fmt.Sprintf("%s only of %s", b, printable.Enumerate(names, "and")))
-		}
-	}
-	add(model.Wipes, s.Wipe)
-	add(model.Restarts, s.Restart)
-	add(model.Crashes, s.Crash)
-	return strings.Join(parts, "; ")
-}
-
 // without returns a setting that allows none of the faults with some budgets.
 func without(s trace.Setting, budgets []string) trace.Setting {
 	rest := map[string]int{}
@@ -162,19 +153,28 @@ func without(s trace.Setting, budgets []string) trace.Setting {
 }
 
 // unlimitedFaults names the faults that a proof covers in any number.
-func unlimitedFaults(e *explorer.Effort) []string {
-	names := slices.Clone(e.AnyNumberOf)
-	if i := slices.Index(names, model.Drops.String()); i >= 0 {
-		names[i] = "losses"
+func unlimitedFaults(r *explorer.Report) (names []string) {
+	if r.Effort == nil {
+		return nil
+	}
+	for _, name := range r.Effort.AnyNumberOf {
+		switch name {
+		case model.Drops.String():
+			name = "losses"
+		case model.Restarts.String(): // a proof lifts their budget, but lets no further agent restart
+			name += printable.OnlyOf(r.Restart, r.Agents)
+		}
+		names = append(names, name)
 	}
 	return names
 }
 
-func anyNumberOf(e *explorer.Effort) string {
-	if e.AnyNumberOf == nil {
+func anyNumberOf(r *explorer.Report) string {
+	names := unlimitedFaults(r)
+	if names == nil {
 		return ""
 	}
-	return ", with any number of " + printable.Enumerate(unlimitedFaults(e), "and")
+	return ", with any number of " + printable.Enumerate(names, "and")
 }
 
 func anyClocks(e *explorer.Effort) string {

@@ -34,7 +34,7 @@ func twins(r *explorer.TwinsReport, reader Reader) string {
 	}
 	where := "in the whole setting"
 	if r.Fixed.Effort != nil && slices.Contains(r.Fixed.Effort.Proved, v.Property) {
-		where += anyNumberOf(r.Fixed.Effort)
+		where += anyNumberOf(r.Fixed)
 	}
 	if len(r.Proof.Lowered) > 0 {
 		where = "with " + smaller.Setting(r.Proof.Lowered).String()

@@ -48,7 +48,13 @@ func Of(result *search.Result) (*Verdict, error) {
 		report.Violation = script.ViolationOf(r.Violation)
 		violated[r.Violation.Violated()] = true
 	}
-	for _, i := range env.Judge.Select(env.Options.Properties) {
+	selected := env.Judge.Select(env.Options.Properties)
+	for i, p := range env.Judge.All {
+		if !p.IsImplicit && !slices.Contains(selected, i) {
+			report.LeftOut = append(report.LeftOut, p.Name)
+		}
+	}
+	for _, i := range selected {
 		if env.Judge.All[i].IsImplicit {
 			continue
 		}
@@ -222,6 +228,9 @@ func unchecked(r *explorer.Report) (lines []string) {
 func Summary(r *explorer.Report, f rules.Faults) string {
 	states := printable.Plural(r.States, "state")
 	switch {
+	case r.Verdict == explorer.Holds && len(r.LeftOut) > 0:
+		all := len(r.Properties) + len(r.LeftOut)
+		return fmt.Sprintf("holds in all %s, with %s, for %d of %d properties", states, faultsText(f), len(r.Properties), all)
 	case r.Verdict == explorer.Holds:
 		return fmt.Sprintf("holds in all %s, with %s", states, faultsText(f))
 	case isSampled(r) && Passes(r):
