@@ -64,8 +64,11 @@ func Run(ctx context.Context, algorithms []model.Algorithm, args []string, std S
 // programOver returns the program with a path, for some algorithms and for the tests of services.
 func programOver(algorithms []model.Algorithm, path string, std Streams) command.Program {
 	p := newProgram(path, std)
-	for _, a := range algorithms {
-		p.Algorithms = append(p.Algorithms, a.WithFormerNames())
+	for i, a := range algorithms {
+		named, _ := model.FindAlgorithm(algorithms, a.Name)
+		if named == &algorithms[i] { // no command could reach another with the same name
+			p.Algorithms = append(p.Algorithms, a.WithFormerNames())
+		}
 	}
 	for _, cmd := range p.Commands {
 		forwardToTests(cmd)

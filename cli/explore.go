@@ -171,7 +171,7 @@ func showProgress(c *command.Call, o *explorer.Options, advice string) *terminal
 		for _, text := range progress.Growing {
 			meter.Note("Note: " + printable.Line(knob.Command.Own(text)))
 		}
-		if progress.Violated != "" {
+		if progress.Violated != "" && progress.Broken == nil {
 			meter.Note(fmt.Sprintf("Note: %q is violated. The path follows when the search has ended, or after an interrupt.", progress.Violated))
 		}
 		if progress.Broken != nil {

@@ -60,7 +60,7 @@ func (x *spender) showBroken(r *Report, spent search.Work) {
 	kept := *r
 	kept.Violation = new(*r.Violation)
 	w := watch{spender: x, step: "the report", spent: func() search.Work { return spent }}
-	p := w.progress(search.Progress{States: r.States, Depth: r.Depth})
+	p := w.progress(search.Progress{States: r.States, Depth: r.Depth, Violated: r.Violation.Property})
 	p.Broken = &kept
 	x.opts.Progress(p)
 }

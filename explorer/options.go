@@ -180,7 +180,8 @@ type Progress struct {
 	Growing []string
 
 	// Violated names a property that has been found violated, while the search still completes its level, shortens the
-	// path or builds the report. It is set at most once for each search of the system.
+	// path or builds the report. It is set at most once for each search of the system, and again
+	// beside Broken.
 	Violated string
 
 	// Broken is the report of the broken twin. ExploreTwins sets it once, if that twin has a

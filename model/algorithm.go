@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/caulk-go/caulk/internal/agent/audit"
 )
 
 // Algorithm describes an algorithm, and creates systems of it. It must not be modified.
@@ -200,15 +202,25 @@ func (a *Algorithm) paramNames() string {
 	return strings.Join(names, ", ")
 }
 
-// FindAlgorithm returns a pointer to the list element with that name, or an error that lists
-// all names.
+// FindAlgorithm returns a pointer to the first list element with that name, or an error that lists
+// all names. An algorithm of algos.All yields to any other with its name, because a release can
+// add a name that a program already uses.
 func FindAlgorithm(list []Algorithm, name string) (*Algorithm, error) {
+	var builtIn *Algorithm
 	names := make([]string, len(list))
 	for i := range list {
-		if list[i].Name == name {
-			return &list[i], nil
+		a := &list[i]
+		names[i] = a.Name
+		switch {
+		case a.Name != name:
+		case !audit.IsBuiltIn(a.Make):
+			return a, nil
+		case builtIn == nil:
+			builtIn = a
 		}
-		names[i] = list[i].Name
+	}
+	if builtIn != nil {
+		return builtIn, nil
 	}
 	return nil, fmt.Errorf("there is no algorithm %q: there are %s", name, strings.Join(names, ", "))
 }

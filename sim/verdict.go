@@ -113,11 +113,6 @@ func neverHappened(r *search.Report) (list []string) {
 			list = append(list, fmt.Sprintf("%q is never reached", goal))
 		}
 	}
-	for _, s := range r.Subtests.Unfinished() {
-		if s.NeverEnds {
-			list = append(list, fmt.Sprintf("the subtest %q never ends: let a check of Eventually wait for its end", s.Name))
-		}
-	}
 	return list
 }
 
@@ -135,9 +130,7 @@ func neverReturned(r *search.Report) (lines []string) {
 		}
 	}
 	for _, s := range r.Subtests.Unfinished() {
-		if !s.NeverEnds {
-			lines = append(lines, fmt.Sprintf("warning: a crash or the end of an execution has cut off %d of %d subtests with the function of %q", s.CutOff, s.CutOff+s.Ended, s.Name))
-		}
+		lines = append(lines, fmt.Sprintf("warning: a crash or the end of an execution has cut off %d of %d subtests with the function of %q", s.CutOff, s.CutOff+s.Ended, s.Name))
 	}
 	return lines
 }

@@ -133,7 +133,8 @@ func (p Program) Logf(format string, args ...any) {
 	fmt.Fprintf(p.Stderr, "%s: %s\n", p.Name, printable.Lines(fmt.Sprintf(format, args...)))
 }
 
-// Algorithm returns the algorithm with a name. The name can be empty if there is only one.
+// Algorithm returns the algorithm with a name. The name can be empty if there is only one. Its case
+// matters only if several names differ in nothing else.
 func (p Program) Algorithm(name string) (*model.Algorithm, error) {
 	hint := p.Invocation + " algos lists them"
 	if name == "" && len(p.Algorithms) == 1 {
@@ -143,11 +144,18 @@ func (p Program) Algorithm(name string) (*model.Algorithm, error) {
 		return nil, Hintf(hint, "--algo NAME is missing")
 	}
 	var names []string
+	var alike []*model.Algorithm
 	for i, a := range p.Algorithms {
 		if a.Name == name {
 			return &p.Algorithms[i], nil
 		}
+		if strings.EqualFold(a.Name, name) {
+			alike = append(alike, &p.Algorithms[i])
+		}
 		names = append(names, a.Name)
+	}
+	if len(alike) == 1 {
+		return alike[0], nil
 	}
 	if isOfUsersCode(name) {
 		hint = "to check your own system, name its Go test, as in " + p.Invocation + " explore ./PACKAGE.TestName, or pass it to cli.Main"

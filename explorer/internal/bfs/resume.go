@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/sys/deadline"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
+	"github.com/caulk-go/caulk/model"
 )
 
 // CannotResume returns the error for a checkpoint that cannot be resumed.
@@ -60,8 +62,11 @@ func (b *base) resume() (s *space, err error) {
 	}
 	s, err = b.load(h, r)
 	hasOtherEncoding := h.Evidence == nil // the release that added it also told constants from copies
+	hasVersions := slices.ContainsFunc(b.Sys.Model.Agents, func(n model.Node) bool { return n.Versions() != nil })
+	canHaveOtherForms := hasVersions && h.Revision == 0 // v0.1.7 gave a stand-in's message one form for both versions
+	canBeOwnChange := hasOtherEncoding || canHaveOtherForms
 	switch {
-	case hasOtherEncoding && errors.Is(err, errChanged): // the change can be caulk's own
+	case canBeOwnChange && errors.Is(err, errChanged):
 		err = ErrOutdated
 	case hasOtherEncoding && b.Ctx.Err() == nil && b.Sys.HasCopyOfConstant(): // one of its numbers stands for two values
 		err = ErrOutdated

@@ -47,10 +47,15 @@ type Header struct {
 
 	Evidence *property.Evidence `json:"evidence,omitempty"` // nil in the checkpoints of v0.1.3 and earlier releases
 
+	Revision int `json:"revision,omitempty"` // 0 in the checkpoints of v0.1.8 and earlier releases
+
 	// The format v1 had two layouts. Only the first, whose states cannot be read, has these fields.
 	Engine int      `json:"engine,omitempty"`
 	Reduce []string `json:"reduce,omitempty"`
 }
+
+// revision is raised whenever caulk itself gives some unchanged systems other states or moves.
+const revision = 1
 
 func (b *base) header() Header {
 	return Header{
@@ -59,7 +64,7 @@ func (b *base) header() Header {
 		Listeners: call.Listeners(b.Sys.Model),
 		Kept:      b.reduction.kept, ReduceAt: b.reduction.due, Reduction: b.reduction.History, Cover: b.reduction.Keep != nil,
 		Schedule: b.reduction.schedule, Endless: b.Endless,
-		Symmetry: b.Classes(), Evidence: new(b.Checker.Evidence()),
+		Symmetry: b.Classes(), Evidence: new(b.Checker.Evidence()), Revision: revision,
 	}
 }
 

@@ -163,10 +163,11 @@ func TestSynctestIsRefusedOnlyInTheSimulation(t *testing.T) {
 	subjectIsRefused(t, "wait in node", "synctest.Wait cannot be used")
 }
 
-func TestASubtestMustEndInSomeExecution(t *testing.T) {
-	subjectSays(t, "endless in node", nil, false, `the subtest "slow" never ends`)
-	subjectSays(t, "endless row in node", nil, false, `the subtest "1h0m0s" never ends`)
-	subjectSays(t, "endless parent in action", nil, false, `the subtest "group" never ends`, `the subtest "sub" never ends`)
+// A subtest can watch an invariant until the execution ends, so this is no failure.
+func TestASubtestThatNeverEndsGetsAWarning(t *testing.T) {
+	subjectSays(t, "endless in node", nil, true, "has cut off", `the function of "slow"`)
+	subjectSays(t, "endless row in node", nil, true, "has cut off", `the function of "1h0m0s"`)
+	subjectSays(t, "endless parent in action", nil, true, "has cut off", `the function of "group"`, `the function of "sub"`)
 }
 
 func TestParallelSubtestsOfASimulatedSubtestRun(t *testing.T) {
