@@ -52,7 +52,7 @@ func setStatus(c *command.Call, r *explorer.Report) (strictFailure string) {
 	var words []string
 	for _, caveat := range open {
 		value := string(caveat.Kind)
-		if name := caveats.Subject(caveat); name != "" {
+		if name := caveats.NameOf(caveat); name != "" {
 			value += "=" + name
 		}
 		if !slices.Contains(words, value) {

@@ -1,9 +1,6 @@
 package explorer
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 )
 
@@ -17,6 +14,11 @@ type Caveat struct {
 
 	// Timer is the name of the action, for CaveatIdleTimer.
 	Timer string `json:"timer,omitempty"`
+
+	// Subject tells apart the caveats of a search that have the same Kind, Property and Timer. It
+	// names a type, a message, or a list of agents or faults, and is empty for most kinds. Merge
+	// compares it, but a list of accepted caveats does not.
+	Subject string `json:"subject,omitempty"`
 
 	// Unexercised is the clause of Report.Unexercised that the caveat repeats, or empty.
 	Unexercised string `json:"unexercised,omitempty"`
@@ -65,36 +67,10 @@ const (
 
 func caveatsOf(decided []verdict.Caveat) (caveats []Caveat) {
 	for _, c := range decided {
-		caveats = append(caveats, Caveat{Kind: CaveatKind(c.Kind), Property: c.Property, Text: c.Text, Timer: c.Timer, Unexercised: c.Unexercised})
+		caveats = append(caveats, Caveat{
+			Kind: CaveatKind(c.Kind), Property: c.Property, Timer: c.Timer, Subject: c.Subject,
+			Text: c.Text, Unexercised: c.Unexercised,
+		})
 	}
 	return caveats
-}
-
-// mergeCaveats combines the caveats of a report with those of another shard. Most say that something has never happened, which
-// must be so in both. The others say that something has.
-func (r *Report) mergeCaveats(shard *Report) {
-	isOfEvent := func(c Caveat) bool {
-		return c.Kind == CaveatHalt || c.Kind == CaveatPlainGo || c.Kind == CaveatOtherVersion
-	}
-	r.Caveats = slices.DeleteFunc(r.Caveats, func(c Caveat) bool { return !isOfEvent(c) && !slices.ContainsFunc(shard.Caveats, c.hasCauseOf) })
-	for _, c := range shard.Caveats {
-		if isOfEvent(c) && !slices.ContainsFunc(r.Caveats, c.hasCauseOf) {
-			r.Caveats = append(r.Caveats, c)
-		}
-	}
-	if r.Violation != nil || len(r.Caveats) == 0 {
-		r.Caveats = nil
-	}
-}
-
-// hasCauseOf reports whether two caveats differ at most in their cures, which follow the last colon.
-// A cure depends on what else a shard has seen.
-func (c Caveat) hasCauseOf(other Caveat) bool {
-	cause := func(c Caveat) Caveat {
-		if i := strings.LastIndex(c.Text, ": "); i >= 0 {
-			c.Text = c.Text[:i]
-		}
-		return c
-	}
-	return cause(c) == cause(other)
 }

@@ -29,7 +29,7 @@ func Merge(reports []*Report) (*Report, error) {
 	all := &Report{
 		Schema: Schema, Setting: first.Setting, Search: first.Search, Seed: first.Seed, Walks: new(int64),
 		Verdict: Incomplete, Assumptions: first.Assumptions, Bounds: []Bound{}, Properties: slices.Clone(first.Properties),
-		Reduce: append([]string{}, first.Reduce...), Unexercised: slices.Clone(first.Unexercised), Caveats: slices.Clone(first.Caveats),
+		Reduce: append([]string{}, first.Reduce...), Unexercised: slices.Clone(first.Unexercised), Caveats: withSubjects(first.Caveats),
 		LeftOut: first.LeftOut,
 		Notes:   []string{"shards can visit the same states, so the number of states is that of the largest shard"},
 	}

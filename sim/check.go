@@ -18,8 +18,8 @@ import (
 // Check tries executions of a cluster. setup is called at the start of each, and must always declare the same.
 //
 // It fails the test with a story if a node calls World.Fail, panics, exits or loops without end, or if a property of Eventually or
-// Finally is false. It also fails if an action or a goal never happens, if a node uses something that is not simulated, if an
-// execution differs when it is repeated, or if a subtest that a node starts ends in no execution.
+// Finally is false. It also fails if an action or a goal never happens, if a node uses something that is not simulated, or if an
+// execution differs when it is repeated.
 // Without caulk check, it skips the test. The test must not be parallel.
 // If a node calls C and CGO_ENABLED is not set, Check skips the test, and caulk check runs it again without cgo.
 //

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
@@ -17,6 +18,7 @@ type Caveat struct {
 	Kind           Kind
 	Property, Text string
 	Timer          string
+	Subject        string
 	Unexercised    string
 }
 
@@ -66,7 +68,7 @@ func (j *judge) addCaveats() {
 		j.Caveats = slices.DeleteFunc(j.Caveats, func(c Caveat) bool { return c.Kind == given.Kind && c.Property == given.Property })
 	}
 	for _, given := range j.found.Caveats {
-		j.add(given.Kind, given.Property, "%s", given.Text)
+		j.addAbout(given, "%s", given.Text)
 	}
 }
 
@@ -125,7 +127,12 @@ func (j *judge) expiresOnlyInProof(name string) bool {
 
 // add adds a caveat, unless the decision has it, and returns its text. The name of the property can be empty.
 func (j *judge) add(kind Kind, property, format string, args ...any) string {
-	c := Caveat{Kind: kind, Property: property, Text: fmt.Sprintf(format, args...)}
+	return j.addAbout(Caveat{Kind: kind, Property: property}, format, args...)
+}
+
+// addAbout gives a caveat its text, and adds it unless the decision has it. It returns the text.
+func (j *judge) addAbout(c Caveat, format string, args ...any) string {
+	c.Text = fmt.Sprintf(format, args...)
 	if !slices.Contains(j.Caveats, c) {
 		j.Caveats = append(j.Caveats, c)
 	}
@@ -198,7 +205,8 @@ func (j *judge) checkLoops(name string, loops []string, looks property.Looks) {
 		})
 		if found >= 0 {
 			skipped = append(skipped, t)
-			j.add(SkippedAgent, name, "%q loops over the type %s, and so skips agent %d, whose type %s contains it: "+
+			about := Caveat{Kind: SkippedAgent, Property: name, Subject: t.String()}
+			j.addAbout(about, "%q loops over the type %s, and so skips agent %d, whose type %s contains it: "+
 				"loop over that type, too, unless the property is not meant for it", name, parts[found], i+1, t)
 		}
 	}
@@ -262,7 +270,8 @@ func (j *judge) checkSystem() {
 	if len(e.Prevented()) > 0 && !e.PreventsAll() {
 		clause := preventedText(e.Evidence)
 		text := clause + j.extent() + ": " + preventedCure(e.Prevented())
-		j.Caveats = append(j.Caveats, Caveat{Kind: PreventedFault, Text: text, Unexercised: clause})
+		subject := strings.Join(preventedFaults(e.Evidence), ", ")
+		j.Caveats = append(j.Caveats, Caveat{Kind: PreventedFault, Subject: subject, Text: text, Unexercised: clause})
 	}
 	j.checkRollout()
 	j.checkTimers()
@@ -299,7 +308,7 @@ func (j *judge) checkTimers() {
 	}
 	for _, name := range names {
 		text := fmt.Sprintf("no run lets the timer %q of %s expire%s: %s", name, printable.Enumerate(owners[name], "or"), j.extent(), j.timerCure())
-		j.Caveats = append(j.Caveats, Caveat{Kind: IdleTimer, Timer: name, Text: text})
+		j.Caveats = append(j.Caveats, Caveat{Kind: IdleTimer, Timer: name, Subject: strings.Join(owners[name], ", "), Text: text})
 	}
 }
 
@@ -307,7 +316,8 @@ func (j *judge) checkTimers() {
 func (j *judge) checkActions() {
 	for _, node := range j.sys.Agents {
 		if method := audit.IgnoredActions(node); method != "" {
-			j.add(IgnoredActions, "", "the agent %s has no method Actions, so the actions of its method %s never happen: rename that method, "+
+			about := Caveat{Kind: IgnoredActions, Subject: fmt.Sprint(audit.AgentType(node))}
+			j.addAbout(about, "the agent %s has no method Actions, so the actions of its method %s never happen: rename that method, "+
 				"unless this agent is meant to have none", audit.AgentType(node), method)
 		}
 	}

@@ -24,8 +24,8 @@ func (j *judge) checkRollout() {
 	j.checkUpgrades()
 	byText := func(a, b version.Remark) int { return cmp.Compare(a.Text, b.Text) }
 	for _, remark := range slices.SortedFunc(maps.Keys(j.Evidence.Rollout.Remarks), byText) {
-		if remark.IsCaveat {
-			j.add(OtherVersion, "", "%s", remark.Text)
+		if remark.Subject != "" {
+			j.addAbout(Caveat{Kind: OtherVersion, Subject: remark.Subject}, "%s", remark.Text)
 		} else {
 			j.Assumptions = append(j.Assumptions, remark.Text)
 		}
@@ -45,13 +45,17 @@ func preventedCure(prevented []model.Fault) string {
 	return "weaken them, so that they allow this fault"
 }
 
+// SomeUpgrades is the Subject of the caveat that says that an upgrade or a rollback was prevented.
+const SomeUpgrades = "some upgrades or rollbacks"
+
 // checkUpgrades adds a caveat if the assumptions have excluded an upgrade. They are evaluated after
 // its migration, so they can exclude it just because that is wrong.
 func (j *judge) checkUpgrades() {
 	const switches = property.FaultSet(1<<model.Upgrades | 1<<model.Rollbacks)
 	isProvedWithout := j.IsByProof && slices.Contains(j.proof.Unchecked, model.Upgrades)
 	if j.Evidence.Excluded&j.Evidence.Permitted&switches != 0 && !isProvedWithout {
-		j.add(PreventedFault, "", "the assumptions prevent some upgrades or rollbacks, and so can hide a migration that breaks them: "+
+		about := Caveat{Kind: PreventedFault, Subject: SomeUpgrades}
+		j.addAbout(about, "the assumptions prevent some upgrades or rollbacks, and so can hide a migration that breaks them: "+
 			"remove them, unless your rollout waits for them")
 	}
 }

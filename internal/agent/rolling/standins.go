@@ -213,7 +213,8 @@ func (n *node) OfCall(body any) version.Remark {
 	if both, isTwofold := body.(version.Twofold); !isTwofold || !both.IsNew {
 		return version.Remark{}
 	}
-	return version.Remark{IsCaveat: true, Text: fmt.Sprintf("old agents ignore the message %s of the stand-in %s, because they cannot take it (%v), "+
+	subject := fmt.Sprintf("%s from %s", n.KindOf(body), n.Role())
+	return version.Remark{Subject: subject, Text: fmt.Sprintf("old agents ignore the message %s of the stand-in %s, because they cannot take it (%v), "+
 		"and the search cannot tell which older message they get in its place: unless there is none, give it a view, "+
 		"and keep the fields of the stand-in's state",
 		n.KindOf(body), n.Role(), n.r.misfit(body))}
@@ -239,7 +240,8 @@ func (n *node) OfAnswer(body any, isAtOnce bool) version.Remark {
 	if version.IsOld(body) {
 		other = n.r.newer
 	}
-	return version.Remark{IsCaveat: true, Text: fmt.Sprintf("a node of the %s version %s the answer %s if the stand-in %s waits there "+
+	subject := fmt.Sprintf("%s to %s at the %s version", model.MessageKind(body), n.Role(), other.name)
+	return version.Remark{Subject: subject, Text: fmt.Sprintf("a node of the %s version %s the answer %s if the stand-in %s waits there "+
 		"and another node answers (%v): keep the answer the same in both versions, unless only the node that a client has called answers it",
 		other.name, harm, model.MessageKind(body), n.Role(), why)}
 }

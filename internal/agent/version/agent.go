@@ -34,6 +34,6 @@ type Agent interface {
 
 // Remark is what a verdict must say about a move. If it has no text, there is nothing to say.
 type Remark struct {
-	Text     string
-	IsCaveat bool // otherwise it is an assumption
+	Text    string
+	Subject string // of a caveat; empty for an assumption
 }

@@ -83,13 +83,13 @@ func Unaccepted(list, accepted []explorer.Caveat) []explorer.Caveat {
 	return slices.DeleteFunc(slices.Clone(list), func(c explorer.Caveat) bool {
 		return slices.ContainsFunc(accepted, func(a explorer.Caveat) bool {
 			name := cmp.Or(a.Timer, a.Property)
-			return a.Kind == c.Kind && (name == "" || name == Subject(c))
+			return a.Kind == c.Kind && (name == "" || name == NameOf(c))
 		})
 	})
 }
 
-// Subject returns the name of the property or the timer that a caveat is about, or "".
-func Subject(c explorer.Caveat) string { return cmp.Or(c.Property, c.Timer) }
+// NameOf returns the name of the property or the timer that a caveat is about, or "".
+func NameOf(c explorer.Caveat) string { return cmp.Or(c.Property, c.Timer) }
 
 // InGo returns the Go expression for a list that accepts some caveats.
 func InGo(list []explorer.Caveat) string {
