@@ -33,8 +33,8 @@ Exit status:
      caveat or something untested
   2  bad usage
   3  a limit or an interrupt ended the search of the older algorithm, or
-     that of the newer one before it broke anything; with --effort, also
-     if the older one has no violation`,
+     that of the newer one before it broke anything; or both panic; with
+     --effort, also if the older one has no violation`,
 		Details: `States are compared by their labels, so agents need a Label method. Without one, states are numbered in order of discovery, which differs between variants.
 
 In the diagram, new errors are red, fixed errors green, other additions blue and other removals gray. Dashed parts exist only in the older algorithm.`,
@@ -81,7 +81,7 @@ func diff(c *command.Call) (err error) {
 		return err
 	case compared.Broke && !command.EndedEarly(older):
 		c.Status = command.StatusViolated
-	case command.EndedEarly(older) || command.EndedEarly(newer):
+	case command.EndedEarly(older) || command.EndedEarly(newer), report.Panics(newer.Violation): // a panic ends a search
 		c.Status = command.StatusEnded
 	}
 	ctx := context.Background()

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -41,13 +42,17 @@ func setStatus(c *command.Call, r *explorer.Report) (strictFailure string) {
 		return ""
 	}
 	open := caveats.Unaccepted(r.Caveats, acceptedCaveats(c))
-	isUntested := c.Status == command.StatusOK && caveats.Untested(r) != ""
+	untested := caveats.Untested(r)
+	if len(r.Properties) == 0 { // only a complete search says so itself
+		untested = cmp.Or(untested, "there is no property to check")
+	}
+	isUntested := c.Status == command.StatusOK && untested != ""
 	if len(open) == 0 && !isUntested {
 		return ""
 	}
 	c.Status = command.StatusViolated
 	if isUntested {
-		return "--strict fails, because something is untested: " + printable.Line(caveats.Untested(r))
+		return "--strict fails, because something is untested: " + printable.Line(untested)
 	}
 	var words []string
 	for _, caveat := range open {

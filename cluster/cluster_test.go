@@ -348,6 +348,9 @@ func TestAnAgentThatPanics(t *testing.T) {
 	if r.Verdict != cluster.Failed || len(r.Failures) != 1 {
 		t.Fatalf("the verdict is %s, with failures %+v", r.Verdict, r.Failures)
 	}
+	if v := r.Validation.Violation; v == nil || v.Property != "no panic" || v.Reason != "1." || r.Validation.Verdict != "violated" {
+		t.Errorf("its trace is %s, with the violation %+v", r.Validation.Verdict, v)
+	}
 	if f := r.Failures[0]; f.Halted || f.Agent != 1 || !strings.Contains(f.Reason, "start in state 1 panics: 1.") || !strings.Contains(f.Reason, "agent-1.jsonl") {
 		t.Errorf("it is told as %+v", f)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/validate"
 )
 
@@ -80,12 +81,14 @@ func (c *cluster) report(l *load, took time.Duration) (*Report, error) {
 // verdict returns the most serious verdict.
 func (r *Report) verdict() string {
 	decided := r.History == nil || r.History.Linearizable != nil
+	hasFailed := slices.ContainsFunc(r.Failures, func(f Failure) bool { return !f.Halted })
+	repeatsFailure := hasFailed && r.Validation.Verdict == validate.Violated && r.Validation.Violation.Property == audit.NoPanic
 	switch {
-	case r.Validation.Verdict != validate.Valid:
+	case r.Validation.Verdict != validate.Valid && !repeatsFailure:
 		return string(r.Validation.Verdict)
 	case decided && r.History != nil && !*r.History.Linearizable:
 		return NotLinearizable
-	case slices.ContainsFunc(r.Failures, func(f Failure) bool { return !f.Halted }):
+	case hasFailed:
 		return Failed
 	case len(r.Failures) > 0:
 		return Halted

@@ -43,6 +43,7 @@ type spender struct {
 	opts     Options
 	asked    *search.Search // it never runs, and has the limit of memory that all share
 	changed  error          // why the smaller settings only have lower budgets, or nil
+	unfixed  *Violation     // of a fixed twin, on the path on which its broken twin fails as plain Go; or nil
 	started  time.Time
 	reported time.Time // the time of the last call of Options.Progress
 

@@ -16,6 +16,7 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
 )
 
@@ -30,6 +31,10 @@ type plainFindings struct {
 
 // samplePlainGo makes the runs that follow searches without a violation.
 func (r *reporter) samplePlainGo() (f plainFindings, err error) {
+	if r.spender != nil && r.spender.unfixed != nil {
+		f.violation, f.PlainGo = r.spender.unfixed, r.spender.unfixed.Property
+		return f, nil
+	}
 	const room = 16 << 20 // the runs do not check the limit; a thousand agents need about 12 MB
 	isOutOfMemory := r.found.EndedBy == BoundMemory && r.decision.Verdict == verdict.Incomplete && !r.decision.UsesProof
 	if isOutOfMemory && !r.Allows(room) {
@@ -99,6 +104,7 @@ func (r *reporter) plainOptions() plain.Options {
 	return plain.Options{
 		Work: min(max(leastWork, work/shareOneIn), mostWork), Moves: movesForEach * (transitions + 1), Length: length,
 		Seed: o.Seed + uint64(o.Shard.Number), HandlerTime: o.HandlerTime,
+		ReportsAll: r.found.EndedBy == BoundEffort, // an effort asks for any violation, however deep
 	}
 }
 
@@ -124,10 +130,13 @@ func plainViolation(sys *model.System, found plain.Result) *Violation {
 	path, start := found.Violation.Steps, sys.At(found.Violation.Start)
 	start.Properties = nil // the path has been confirmed, and only its states are needed
 	replayed, _ := trace.Replay(&start, trace.Path{Steps: path})
-	v := &Violation{Property: cmp.Or(found.Violation.Property, noPanic), Moves: len(path), Path: path, IsOnlyAsPlainGo: true}
-	v.Reason = "as plain Go, " + strings.TrimRight(found.Violation.Reason, "\n") +
-		"\nThe search has missed this, because it works on copies: " + printable.Line(found.Difference) + "." +
-		"\nLet no result depend on " + whatCopiesLose + "."
+	v := &Violation{Property: cmp.Or(found.Violation.Property, noPanic), Moves: len(path), Path: path, Reason: found.Violation.Reason}
+	if found.Difference != "" {
+		v.IsOnlyAsPlainGo = true
+		v.Reason = "as plain Go, " + strings.TrimRight(found.Violation.Reason, "\n") +
+			"\nThe search has missed this, because it works on copies: " + printable.Line(found.Difference) + "." +
+			"\nLet no result depend on " + whatCopiesLose + "."
+	}
 	if labels := replayed.Labels(); len(labels) > 0 {
 		v.State = labels[len(labels)-1]
 	}
@@ -146,12 +155,32 @@ func countsText(proof *verdict.Proof) string {
 	return "the counts are those of a proof"
 }
 
-// failsAsPlainGo reports whether the path of a violation also is one in a system.
-func failsAsPlainGo(sys model.System, v *Violation) (bool, error) {
+// replayIn makes the path of a violation in another system, and checks only its property.
+func (v *Violation) replayIn(sys model.System) (trace.Outcome, error) {
 	if v.Start != nil {
 		sys.Starts, sys.OtherStarts = v.Start, nil
 	}
 	sys.Properties = slices.DeleteFunc(slices.Clone(sys.Properties), func(p model.Property) bool { return p.Name != v.Property })
-	o, err := trace.Replay(&sys, trace.Path{Steps: v.Path, Property: v.Property})
-	return o.Verdict == trace.StillFails, err
+	return trace.Replay(&sys, trace.Path{Steps: v.Path, Property: v.Property})
+}
+
+// repeatedIn returns the violation that the same path is in another system, or nil.
+func (v *Violation) repeatedIn(sys model.System) *Violation {
+	o, err := v.replayIn(sys)
+	if err != nil || o.Start.IsZero() {
+		return nil
+	}
+	again := &Violation{Property: v.Property, Path: o.Steps(), Moves: len(o.Made), Start: v.Start, IsOnlyAsPlainGo: v.IsOnlyAsPlainGo}
+	labels := o.Labels()
+	again.State = labels[len(labels)-1]
+	i := slices.IndexFunc(o.Failures, func(f stepper.Failure) bool { return f.Property == v.Property })
+	switch {
+	case i >= 0:
+		again.Reason = o.Failures[i].Reason
+	case o.Panic != nil && v.Property == noPanic:
+		again.Reason = o.Panic.Error()
+	default:
+		return nil
+	}
+	return again
 }

@@ -47,7 +47,7 @@ func TestACaseNamesAnAlgorithm(t *testing.T) {
 }
 
 func TestSmallerSettingsRepeatTheChangeOfACase(t *testing.T) {
-	c, err := Case{Algorithm: stopping, Change: func(sys *model.System) {
+	c, _, err := Case{Algorithm: stopping, Change: func(sys *model.System) {
 		sys.Network, sys.Crash, sys.TimersLast = model.Fifo, sys.Population(), true
 		sys.Budgets[model.Crashes] = 1
 	}}.made()
@@ -81,7 +81,7 @@ func TestTwinsNameAnAlgorithm(t *testing.T) {
 
 func TestMistakesBesideAnAlgorithm(t *testing.T) {
 	ofCase := func(c Case) error {
-		_, err := c.made()
+		_, _, err := c.made()
 		return err
 	}
 	ofTwins := func(pair Twins) error {

@@ -56,7 +56,8 @@ type Case struct {
 // with Options.StableCounts, and passes if that report matches. Check is then called for both.
 // The second report does not count if it lacks a violation or an Untested of the first.
 type Want struct {
-	// Verdict can be empty: then every verdict except Untested is accepted, also Violated.
+	// Verdict can be empty: then every verdict except Untested is accepted. That includes Violated,
+	// unless the case is Strict, and has neither a Check nor a field about the violation.
 	Verdict explorer.Verdict
 
 	// NoViolation accepts Holds, and Incomplete if only an effort, a depth or the boundary has limited the search. It is for
@@ -194,6 +195,7 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration, 
 		options = withStableCounts(options, c.Want)
 		stable, err := explorer.Explore(ctx, c.System, options)
 		if mismatch(c.Want.current(&c.System, stable, err), stable, err) == "" && !losesFinding(c.Want, report, stable) {
+			notes = append(notes, lostViolation(report, stable)...)
 			report, failure = stable, ""
 		}
 	}
@@ -251,6 +253,9 @@ func mismatch(w Want, r *explorer.Report, err error) string {
 	}
 	if w.Check != nil {
 		failure = errors.Join(failure, w.Check(r))
+	}
+	if failure == nil && w.overlooks(r) {
+		return "The case is strict, and fails on a violation that it does not expect: if that is meant, set Want.Verdict to explorer.Violated."
 	}
 	if failure == nil {
 		return ""

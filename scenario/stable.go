@@ -5,6 +5,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -40,7 +41,7 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 // less. Its report can be nil.
 //
 // A case that wants Incomplete claims nothing about the system, so it can lose anything but the
-// violation of an effort.
+// violation of an effort. If it is strict, it can lose no violation.
 func losesFinding(w Want, first, stable *explorer.Report) bool {
 	switch {
 	case stable != nil && stable.Violation != nil:
@@ -49,7 +50,7 @@ func losesFinding(w Want, first, stable *explorer.Report) bool {
 		return true
 	case stable != nil && stable.Verdict == explorer.Violated:
 		return false
-	case first.Verdict == explorer.Violated && first.Effort != nil:
+	case first.Verdict == explorer.Violated && (first.Effort != nil || w.Strict):
 		return true
 	case stable == nil || w.Verdict == explorer.Incomplete:
 		return false
@@ -67,6 +68,15 @@ func losesFinding(w Want, first, stable *explorer.Report) bool {
 		isExcused = true
 	}
 	return first.Verdict == explorer.Untested && stable.Verdict != explorer.Untested && !isExcused
+}
+
+// lostViolation returns a note if only the first search of a case has a violation. The second
+// report can be nil.
+func lostViolation(first, stable *explorer.Report) []string {
+	if first.Verdict != explorer.Violated || stable == nil || stable.Verdict == explorer.Violated {
+		return nil
+	}
+	return []string{"the case passes because it wants its limit to end the search, but a reduced search says " + wording.OfTest(first).Headline}
 }
 
 // withStableCounts returns the options of the second search of a case. Its proofs come one after another, so they can need more work.

@@ -23,6 +23,9 @@ func TestExpectationsOfEarlierReleases(t *testing.T) {
 	}{
 		"today's count":                           {explorer.Options{}, Want{Verdict: explorer.Violated, States: 10}, ""},
 		"a limit that it had":                     {explorer.Options{MaxStates: 300}, Want{Verdict: explorer.Incomplete}, ""},
+		"the same, but strict":                    {explorer.Options{MaxStates: 300}, Want{Verdict: explorer.Incomplete, Strict: true}, "verdict: violated"},
+		"a strict count":                          {explorer.Options{}, Want{States: 10, Strict: true}, "a violation that it does not expect"},
+		"the same, with the verdict":              {explorer.Options{}, Want{Verdict: explorer.Violated, States: 10, Strict: true}, ""},
 		"neither count":                           {explorer.Options{MaxStates: 300}, Want{States: 1}, "states: 10, want 1"},
 		"no second search, which would never end": {explorer.Options{}, Want{States: 1}, "states: 10, want 1"},
 	} {

@@ -17,6 +17,17 @@ func (w Want) accepted() []explorer.Caveat {
 	return w.Accept
 }
 
+// overlooks reports whether a case is strict, and nothing in it speaks of the violation in a report.
+func (w Want) overlooks(r *explorer.Report) bool {
+	statesPath := w.Property != "" || w.Reason != "" || w.Moves != nil || w.Path != nil || w.LoopFrom != nil || w.EndsIn != ""
+	countsViolations := w.Inconsistent != nil && *w.Inconsistent > 0
+	namesFailure := slices.ContainsFunc(r.Properties, func(p explorer.PropertyReport) bool {
+		return w.Properties[p.Name] == explorer.Violated || w.Properties[p.Name] == explorer.NotReached
+	})
+	isExpected := w.Verdict == explorer.Violated || w.Check != nil || statesPath || countsViolations || namesFailure
+	return w.Strict && r.Verdict == explorer.Violated && !isExpected
+}
+
 // checkCaveats describes why the caveats of a report fail a case, or returns "". proved contains the properties that Want.Proved has
 // proved. field is the name of the type that has the field Accept.
 func (w Want) checkCaveats(r *explorer.Report, proved []explorer.PropertyReport, properties []model.Property, field string) string {

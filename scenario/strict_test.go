@@ -133,3 +133,19 @@ func TestStrictTwins(t *testing.T) {
 	pair.Accept = []explorer.Caveat{{Kind: explorer.CaveatAbsentRole}}
 	wantFailure(t, "accepted", checkTwins(t.Context(), t, pair, time.Minute), "")
 }
+
+func TestNoWantAcceptsAViolationWithoutAPath(t *testing.T) {
+	known := []explorer.Caveat{{Kind: explorer.CaveatUnrepeated, Property: "safe"}}
+	r := &explorer.Report{Verdict: explorer.Incomplete, Caveats: known, Effort: &explorer.Effort{}}
+	for name, want := range map[string]Want{
+		"no violation": {NoViolation: true},
+		"accepted":     {NoViolation: true, Strict: true, Accept: known},
+		"incomplete":   {Verdict: explorer.Incomplete},
+		"a check":      {Check: func(*explorer.Report) error { return nil }},
+	} {
+		wantFailure(t, name, mismatch(want, r, nil), `"safe" fails`)
+		if !losesFinding(want, r, &explorer.Report{Verdict: explorer.Incomplete}) {
+			t.Errorf("%s: a second search can hide the violation", name)
+		}
+	}
+}

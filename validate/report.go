@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/caulk-go/caulk/model"
@@ -146,6 +147,7 @@ func (c *checker) report() *Report {
 	r.Notes = c.allNotes()
 	c.properties.conclude()
 	c.properties.addPath(r)
+	r.Violation = cmp.Or(r.Violation, c.firstPanic())
 	switch {
 	case r.FirstInvalid != nil:
 		r.Verdict = Invalid
@@ -155,4 +157,16 @@ func (c *checker) report() *Report {
 		r.Verdict = Valid
 	}
 	return r
+}
+
+// firstPanic returns the first failure of a handler in the traces of the lowest agent with one, or nil.
+func (c *checker) firstPanic() *Violation {
+	for _, id := range c.ids {
+		for _, s := range c.cursors[id].segments {
+			if s.panicked != nil {
+				return s.panicked
+			}
+		}
+	}
+	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -20,6 +21,8 @@ type segment struct {
 	stopped bool            // the node was stopped properly: there are no more steps
 	cut     bool            // the last file ends in the middle of a line
 	missing bool            // a part of the trace before this segment is missing
+
+	panicked *Violation // if it ends with the failure of a handler, or nil
 
 	number  int   // of the last file, as in its head
 	size    int64 // of that file, in bytes
@@ -76,6 +79,11 @@ func (s *segment) add(line tracelog.Line, place Place) {
 		s.steps = append(s.steps, record{Step: *line.Step, place: place})
 	case at.Seq >= next:
 		s.addDefect(place, "it refers to step %d, which is not in the trace before it", at.Seq)
+	case line.Panic != nil && line.Panic.Move != "":
+		s.panicked = &Violation{
+			Property: noPanic, Reason: printable.FirstLine(line.Panic.Reason), Place: place, Point: at,
+			NoPath: "a handler has failed in the next step of that node, and this line of the trace has its stack",
+		}
 	case line.Commit != nil:
 		s.durable = max(s.durable, at.Seq)
 	case line.Stop != nil:
@@ -104,6 +112,7 @@ func join(files []*segment) []*segment {
 			continue
 		}
 		s.later, s.steps, s.durable = append(s.later, next.head), append(s.steps, next.steps...), max(s.durable, next.durable)
+		s.panicked = next.panicked
 		s.stopped, s.cut, s.number, s.size, s.rotated = next.stopped, next.cut, next.number, next.size, next.rotated
 	}
 	// Later segments tell which steps of earlier ones are durable.

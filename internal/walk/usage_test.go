@@ -62,18 +62,18 @@ func TestAStoryCallsNoHandlerBeyondItsPath(t *testing.T) {
 }
 
 type (
-	job struct {
+	order struct {
 		Client string
 		Serial int
 	}
 	ownType struct {
 		A, B, C int
-		Job     job
+		Job     order
 	}
 	narrow struct {
 		Type string
 		N    int
-		Job  job
+		Job  order
 	}
 	broad struct {
 		narrow
@@ -89,13 +89,13 @@ func TestWhichZerosAMessageShows(t *testing.T) {
 		want   string // the text of the first
 	}{
 		{[]any{ownType{}}, "ownType A 0 B 0 C 0 Job {}"},
-		{[]any{ownType{Job: job{Serial: 1}}}, `ownType A 0 B 0 C 0 Job.Client "" Job.Serial 1`},
+		{[]any{ownType{Job: order{Serial: 1}}}, `ownType A 0 B 0 C 0 Job.Client "" Job.Serial 1`},
 		{[]any{narrow{Type: "Put"}}, "Put N 0 Job {}"},
 		{[]any{narrow{Type: "Job"}}, "Job N 0"},
 		{[]any{query{Type: "Answer"}, query{Type: "Answer", Value: 1}}, "Answer Value 0"},
 		{[]any{query{Type: "Answer"}, query{Type: "Write", Value: 1}}, "Answer"},
 		{[]any{broad{narrow{Type: "Put"}, 1}}, "Put M 1"},
-		{[]any{broad{narrow{Type: "Put"}, 1}, broad{narrow{Type: "Put", Job: job{"a", 1}}, 1}}, "Put Job {} M 1"},
+		{[]any{broad{narrow{Type: "Put"}, 1}, broad{narrow{Type: "Put", Job: order{"a", 1}}, 1}}, "Put Job {} M 1"},
 	} {
 		sys := pairOf(false, "send", func(bool) (_ bool, sent []model.Message[any], _ bool) {
 			for _, body := range test.bodies {

@@ -110,10 +110,13 @@ func writePairsByState(p *terminal.Page, title string, pairs []explorer.Pair) {
 	p.Table("ll", rows)
 }
 
+// Panics reports whether a violation, which can be nil, is the panic of a handler.
+func Panics(v *explorer.Violation) bool { return v != nil && v.Property == NoPanic }
+
 // breaks reports whether only the newer variant violates a property.
 func breaks(c *explorer.Comparison, property string) bool {
 	if property == NoPanic {
-		return c.Older.Violation == nil || c.Older.Violation.Property != NoPanic
+		return !Panics(c.Older.Violation)
 	}
 	return slices.ContainsFunc(c.Properties, func(q explorer.PropertyChange) bool { return q.Name == property && q.Change == explorer.Broken })
 }
@@ -128,12 +131,19 @@ func outcomeText(p *terminal.Page, c *explorer.Comparison) string {
 		changes = append(changes, plural(n, "pair")+" fixed")
 	}
 	for _, q := range c.Properties {
-		switch q.Change {
-		case explorer.Broken:
+		switch {
+		case q.Change == explorer.Same && q.Newer == explorer.Violated:
+			changes = append(changes, printable.Line(q.Name)+" still violated")
+		case q.Change != explorer.Same && q.Newer == explorer.Untested:
+			changes = append(changes, printable.Line(q.Name)+" untested")
+		case q.Change == explorer.Broken:
 			changes = append(changes, printable.Line(q.Name)+" "+string(q.Newer))
-		case explorer.Mended:
+		case q.Change == explorer.Mended:
 			changes = append(changes, printable.Line(q.Name)+" no longer "+string(q.Older))
 		}
+	}
+	if Panics(c.Older.Violation) && Panics(c.Newer.Violation) {
+		changes = append(changes, "a handler still panics")
 	}
 	verdict, otherwise := p.Paint(terminal.Green, "nothing broken"), "no change"
 	if c.Broke {

@@ -229,10 +229,12 @@ func writeValidity(p *terminal.Page, r *validate.Report, sys *model.System) {
 	case r.Violation != nil:
 		v := r.Violation
 		if v.NoPath != "" {
-			p.Line("The last %s, in the order of the check:", plural(len(v.Moves), "move"))
-			p.Line("")
-			writeMoves(p, walk.Unrepeated(sys, v.Moves))
-			p.Line("")
+			if len(v.Moves) > 0 {
+				p.Line("The last %s, in the order of the check:", plural(len(v.Moves), "move"))
+				p.Line("")
+				writeMoves(p, walk.Unrepeated(sys, v.Moves))
+				p.Line("")
+			}
 			p.Wrap("There is no path to replay: "+printable.Line(v.NoPath)+".", 0)
 			p.Line("")
 		} else {

@@ -32,6 +32,9 @@ type Options struct {
 	Moves  int64       // of all runs together, with one for each start
 	Length int         // the most moves of one run
 
+	// ReportsAll also asks for the violations that a search could find. They have no Difference.
+	ReportsAll bool
+
 	Seed        uint64
 	HandlerTime time.Duration
 }
@@ -47,7 +50,7 @@ type Result struct {
 	Work  search.Work
 }
 
-// Violation is a run that differs from all of the search, and violates a property. Package trace has replayed it.
+// Violation is a run that violates a property. Package trace has replayed it.
 type Violation struct {
 	Property string // empty if a handler panics
 	Reason   string
@@ -76,6 +79,7 @@ type sampler struct {
 
 	hasEnds       bool // a property can be violated by a run that ends
 	hasCountdowns bool
+	reportsAll    bool // see Options
 
 	// A failure ends its run. So every second run passes over the properties that have failed by a form, which would hide all others.
 	failedByForms map[string]bool
@@ -88,8 +92,9 @@ type sampler struct {
 	overhead     search.Work // what the Usage of the caller leaves out
 }
 
-// Sample makes random runs of a system, in which it checks all properties. It reports no violation that a search could find, too: that
-// would be beyond the limits which the user has set. An *Error means that user code is not pure, or does not return.
+// Sample makes random runs of a system, in which it checks all properties. By default, it reports no
+// violation that a search could find, too: that would be beyond the limits which the user has set.
+// An *Error means that user code is not pure, or does not return.
 func Sample(ctx context.Context, sys *model.System, o Options) (Result, error) {
 	if !slices.ContainsFunc(sys.Agents, getsCopies) {
 		return Result{}, nil
@@ -98,7 +103,7 @@ func Sample(ctx context.Context, sys *model.System, o Options) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	s := &sampler{ctx: ctx, sys: sys, caller: caller, rng: rand.New(rand.NewPCG(o.Seed, 5))}
+	s := &sampler{ctx: ctx, sys: sys, caller: caller, rng: rand.New(rand.NewPCG(o.Seed, 5)), reportsAll: o.ReportsAll}
 	s.copies = stepper.With(caller, sys, o.HandlerTime)
 	s.plain = s.copies.AsPlainGo()
 	if caller.AreCopiesExact() { // only the repetition of calls is left to do

@@ -76,3 +76,16 @@ func BenchmarkSample(b *testing.B) {
 		})
 	}
 }
+
+func TestASampleCanReportWhatASearchWouldFind(t *testing.T) {
+	a, err := model.FindAlgorithm(algos.All(), "mark2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	sys := faulty(t, *a)
+	sys.Wipe = []model.ID{3}
+	r, err := plain.Sample(t.Context(), sys, plain.Options{Work: 100_000_000, Moves: 1 << 30, Length: 60, ReportsAll: true})
+	if err != nil || r.Violation == nil || r.Violation.Property != "consistent" || r.Difference != "" {
+		t.Errorf("%+v, %v", r, err)
+	}
+}

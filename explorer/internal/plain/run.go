@@ -151,7 +151,7 @@ func (r *run) enter(moves pair, c stepper.Choice) error {
 	r.difference = cmp.Or(r.difference, r.differenceIn(moves, c))
 	if c.Panic != nil {
 		r.isOver = true
-		if r.difference != "" {
+		if r.difference != "" || r.reportsAll {
 			r.failure = &stepper.Failure{Reason: c.Panic.Error()}
 		}
 		return nil
@@ -184,10 +184,14 @@ func (r *run) judge(failuresOf func(*stepper.Stepper) ([]stepper.Failure, error)
 	}
 	for _, f := range failures {
 		isHalt := f.Property == ""
-		if isHalt || slices.ContainsFunc(ofCopies, func(g stepper.Failure) bool { return g.Property == f.Property }) {
+		isOfCopies := slices.ContainsFunc(ofCopies, func(g stepper.Failure) bool { return g.Property == f.Property })
+		isLeftToSearches := isOfCopies && !r.reportsAll
+		if isHalt || isLeftToSearches {
 			continue
 		}
-		r.difference = cmp.Or(r.difference, "the property holds for copies of the same values")
+		if !isOfCopies {
+			r.difference = cmp.Or(r.difference, "the property holds for copies of the same values")
+		}
 		r.failure = &f
 		break
 	}

@@ -69,6 +69,9 @@ func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Re
 	if r.Verdict == trace.Fixed && len(p.Steps) == 0 && p.Property == "" { // such as what a script has made of no violation
 		r.Replay.Doubt = "the path has no moves"
 	}
+	if r.Verdict == trace.Fixed && r.Replay.Doubt == "" && looksForNoAgent(ctx, sys, p.Property) {
+		r.Replay.Doubt = "the property finds no agent to check"
+	}
 	if r.Replay.Doubt != "" {
 		explore := func(ctx context.Context, o explorer.Options) (*explorer.Report, error) {
 			return explorer.Explore(ctx, *sys, o)
@@ -84,6 +87,18 @@ func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Re
 		return r, err
 	}
 	return Path(ctx, sys, run, o)
+}
+
+// looksForNoAgent reports whether a property checks only agents that the system lacks, as after a
+// change of their type. That is the same in all states, so the start shows it.
+func looksForNoAgent(ctx context.Context, sys *model.System, property string) bool {
+	r, err := explorer.Explore(ctx, *sys, explorer.Options{Properties: []string{property}, Depth: new(0), CheapLabels: true, Workers: 1})
+	if err != nil { // the path names no property of the system
+		return false
+	}
+	isAbsent := func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatAbsentRole }
+	p := r.Properties[0]
+	return p.WhyUntested != "" && (p.Verdict == explorer.Untested || slices.ContainsFunc(r.Caveats, isAbsent))
 }
 
 type exploreFunc func(context.Context, explorer.Options) (*explorer.Report, error)

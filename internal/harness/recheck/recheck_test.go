@@ -142,3 +142,19 @@ func TestReplayReportsItsProgress(t *testing.T) {
 		}
 	}
 }
+
+func TestAPropertyOfAnotherTypeShowsNoFix(t *testing.T) {
+	sys := &model.System{Agents: []model.Node{model.Of(machine{{0, "a", 1}})}}
+	path := trace.Path{Property: "p", Steps: []trace.Step{{Label: "a 1"}}}
+	for want, property := range map[string]model.Property{
+		"fixed: nothing fails": model.EachAgent("p", func(model.ID, int) error { return nil }),
+		"never tested p":       model.EachAgent("p", func(model.ID, *int) error { return nil }),
+		"with 1 caveat":        model.EachAgent("p", func(model.ID, string) error { return nil }),
+	} {
+		sys.Properties = []model.Property{property}
+		r, err := Path(t.Context(), sys, path, Options{})
+		if err != nil || !strings.Contains(r.String(), want) {
+			t.Errorf("the result is %q, %v; want %q", r, err, want)
+		}
+	}
+}

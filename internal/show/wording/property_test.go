@@ -54,10 +54,15 @@ func TestRunsCountsTheSampleOfLiveness(t *testing.T) {
 
 func TestAnyFaults(t *testing.T) {
 	proof := &explorer.Effort{AnyNumberOf: []string{"drops", "partitions", "crashes"}}
-	if got, want := anyNumberOf(proof), ", with any number of losses, partitions and crashes"; got != want {
+	if got, want := anyNumberOf(&explorer.Report{Effort: proof}), ", with any number of losses, partitions and crashes"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
-	if got := anyNumberOf(effort); got != "" {
+	ofSome := &explorer.Report{Effort: &explorer.Effort{AnyNumberOf: []string{"restarts"}}}
+	ofSome.Agents, ofSome.Restart = 3, model.IDs(2)
+	if got, want := anyNumberOf(ofSome), ", with any number of restarts (only of agents 1 and 2)"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+	if got := anyNumberOf(&explorer.Report{Effort: effort}); got != "" {
 		t.Errorf("without a proof: %q", got)
 	}
 }

@@ -23,3 +23,13 @@ type Persister[S, M any] interface {
 	Persist(S) S
 	Restart(ID, []ID, int, S) (S, []Message[M])
 }
+
+type System struct{ Properties []Property }
+
+func (s System) WithFaults() System     { return s }
+func (s *System) AllowConcurrentCalls() {}
+func (s *System) Check() error          { return nil }
+
+type Property struct{}
+
+func (p Property) When(func() bool) Property { return p }
