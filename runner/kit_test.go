@@ -303,6 +303,11 @@ func (s *shop) coin(from model.ID, seq int, c coin) []byte {
 // judged validates the traces. Messages of the agents played by the test are assumed.
 func (s *shop) judged() *validate.Report {
 	s.t.Helper()
+	return s.judgedAs(validate.Valid)
+}
+
+func (s *shop) judgedAs(want validate.Verdict) *validate.Report {
+	s.t.Helper()
 	_, files, err := validate.Setting([]string{s.c.Trace})
 	if err != nil {
 		s.t.Fatal(err)
@@ -311,7 +316,7 @@ func (s *shop) judged() *validate.Report {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	if r.Verdict != validate.Valid {
+	if r.Verdict != want {
 		s.t.Errorf("the trace is %s: %+v", r.Verdict, r.FirstInvalid)
 	}
 	return r

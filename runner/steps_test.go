@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/trace/tracelog"
+	"github.com/caulk-go/caulk/validate"
 )
 
 // Clients can make inputs, steps are made immediately, and timers expire. Actions that are not
@@ -109,7 +110,9 @@ func TestAnAgentThatPanics(t *testing.T) {
 	if p := last.Panic; p == nil || p.Reason != "a slug" || p.Message == nil || p.Message.From != 3 {
 		t.Errorf("the trace ends with %+v", last)
 	}
-	s.judged()
+	if v := s.judgedAs(validate.Violated).Violation; v == nil || v.Property != "no panic" || v.Reason != "a slug" {
+		t.Errorf("the violation is %+v", v)
+	}
 }
 
 // After an agent halts, its last step is durable, and nothing else happens.

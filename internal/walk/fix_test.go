@@ -99,10 +99,10 @@ func TestZerosThatCanBeValues(t *testing.T) {
 			t.Errorf("the first message is %q, want %q", got, want)
 		}
 	}
-	check("value N 0", 1)
-	check("value N 0", 2)
+	check("value A 0 B 0 C 0 N 0", 1)
+	check("value A 0 B 0 C 0 N 0", 2)
 	sys.Agents[1] = model.Named("client", sys.Agents[1])
-	check("value N 0", 1)
+	check("value A 0 B 0 C 0 N 0", 1)
 }
 
 type shard int

@@ -36,7 +36,7 @@ func TestProperty(t *testing.T) {
 
 func TestTheLargestSettingWithAViolation(t *testing.T) {
 	reader := Reader{Explore: func(flags ...string) string { return strings.Join(flags, " ") }}
-	want := []string{`"live" is violated with agents=2, but that path is no violation here; to see it, run second --property live`}
+	want := []string{`"live" is violated with agents=2, but no such path was found here; to see it, run second --property live`}
 	if diff := cmp.Diff(want, open(&explorer.Report{Effort: effort}, reader)); diff != "" {
 		t.Error(diff)
 	}
@@ -80,7 +80,7 @@ func TestShareOfWalks(t *testing.T) {
 func TestATestNamesTheAgentsThatCanFail(t *testing.T) {
 	r := &explorer.Report{Verdict: explorer.Holds}
 	r.Agents, r.Restart, r.Crash = 3, []model.ID{1, 2}, model.IDs(3)
-	if got := strings.Join(OfTest(r).Premises, "\n"); !strings.HasSuffix(got, "\nonly some agents can fail: restarts only of agent 1 and agent 2") {
+	if got := strings.Join(OfTest(r).Premises, "\n"); !strings.HasSuffix(got, "\nfaults allowed: any number of restarts (only of agents 1 and 2), any number of crashes") {
 		t.Error(got)
 	}
 }
