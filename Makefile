@@ -51,7 +51,7 @@ CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|
 CONTROLLED_TESTS := 55
 
 # The newest release of Go that caulk supports. The go command downloads it. All else runs with the release of go.mod.
-NEWEST_GO := go1.27.5
+NEWEST_GO := go1.27.3
 
 # make vet runs all analyses of go test, and more. With other flags or tags they would read every dependency again.
 TEST := test -vet=off
