@@ -27,9 +27,15 @@ func sourceOf(t *testing.T, release string) string {
 	cache, err := os.UserCacheDir()
 	check(t, err)
 	dir := filepath.Join(cache, "caulk", "releases", release)
-	if exists(dir) {
-		return dir
+	if !exists(dir) {
+		checkOut(t, release, dir)
 	}
+	moveLibraries(t, dir) // an older gate can have filled the cache
+	return dir
+}
+
+// checkOut writes the files of a release to a new folder.
+func checkOut(t *testing.T, release, dir string) {
 	partial := dir + ".partial"
 	check(t, os.RemoveAll(partial))
 	for _, args := range [][]string{
@@ -43,7 +49,6 @@ func sourceOf(t *testing.T, release string) string {
 	}
 	check(t, os.RemoveAll(filepath.Join(partial, ".git")))
 	check(t, os.Rename(partial, dir))
-	return dir
 }
 
 var (
