@@ -14,7 +14,7 @@ import (
 )
 
 // lastReleases are the releases whose source the tests take from the Git history.
-var lastReleases = []string{"d0b67764", "961cde3f"}
+var lastReleases = []string{"961cde3f", "dd738911"}
 
 var withHistory = flag.Bool("history", false, "run the tests that need the source of the last releases")
 
