@@ -16,7 +16,10 @@ import (
 // lastReleases are the releases whose source the tests take from the Git history.
 var lastReleases = []string{"961cde3f", "dd738911"}
 
-var withHistory = flag.Bool("history", false, "run the tests that need the source of the last releases")
+var (
+	withHistory = flag.Bool("history", false, "run the tests that need the source of the last releases")
+	onlyTests   = flag.String("only", "", "compare only the released test functions that match")
+)
 
 // sourceOf returns a folder with the source of a release, which must not be changed. The folder stays
 // in the user's cache, because the go command would compile the release again in another one.
@@ -62,11 +65,13 @@ var (
 )
 
 // TestReleasedTests runs those tests of the last releases that use only the public API with this
-// checkout. The tests whose verdicts differ must be exactly those in the release's verdicts.txt.
+// checkout. Their new failures must be exactly those in the release's verdicts.txt.
 // It prints how many tests it compares and drops, and demands the numbers in minimumsFile.
 // There is a subtest for each run of a package, such as b6f0cc2/check:examples:races.
 func TestReleasedTests(t *testing.T) {
 	now := newVersion(t, *checkout)
+	selected, err := regexp.Compile(*onlyTests)
+	check(t, err)
 	shared := &sharedRuns{runs: map[runKey]*sharedRun{}}
 	for i, release := range lastReleases {
 		t.Run(release, func(t *testing.T) {
@@ -79,29 +84,32 @@ func TestReleasedTests(t *testing.T) {
 				slices.Reverse(dirs) // in the same order, one release would wait for each shared run
 			}
 			tests := extracted{old, user.dir, takeSnapshot(t, os.DirFS(user.dir)), shared}
-			listed := facts{}
-			if file := filepath.Join(releases, release, "verdicts.txt"); exists(file) {
-				listed = readFacts(t, file)
-			}
+			listed := readExcuses(t, filepath.Join(releases, release, "verdicts.txt"))
 			minimums := readFacts(t, minimumsFile)
 			var total tally
 			compare := func(runner, dir string) {
 				name := runner + ":" + strings.ReplaceAll(dir, "/", ":")
-				reasons := listed.take(name + " ")
-				skipped := slices.Sorted(maps.Keys(reasons.take("skip ")))
+				excused := listed.take(name + " ")
+				skipped := slices.Sorted(maps.Keys(excused.take("skip ")))
+				maps.DeleteFunc(excused, func(test string, _ []string) bool {
+					return !selected.MatchString(functionOf(test))
+				})
 				minimum := minimums[name]
 				delete(minimums, name)
 				t.Run(name, func(t *testing.T) {
 					s := subject{now, t, filepath.Join(user.dir, dir)}
-					changed, count := s.differences(tests, runner, skipped)
+					unselected := slices.DeleteFunc(s.declaredTests(), selected.MatchString)
+					runs, count := s.compareRuns(tests, runner, slices.Concat(skipped, unselected))
 					total.add(count)
 					if count.dropped > 0 {
 						count.print(release + "/" + name)
 					}
-					for _, problem := range unexplained(changed, reasons) {
+					for _, problem := range excused.problems(name+" ", runs.failures(excused)) {
 						t.Error(problem)
 					}
-					check(t, count.meets(minimum))
+					if *onlyTests == "" {
+						check(t, count.meets(minimum))
+					}
 				})
 			}
 			for _, dir := range dirs {
@@ -114,23 +122,11 @@ func TestReleasedTests(t *testing.T) {
 			for _, name := range slices.Sorted(maps.Keys(minimums)) {
 				t.Errorf("%s has a minimum in %s, but no tests", name, minimumsFile)
 			}
-			for _, problem := range unexplained(nil, listed) {
+			for _, problem := range listed.problems("", nil) {
 				t.Error(problem)
 			}
 		})
 	}
-}
-
-// take removes the facts whose questions have a prefix, and returns them without it.
-func (f facts) take(prefix string) facts {
-	taken := facts{}
-	for question, answer := range f {
-		if rest, ok := strings.CutPrefix(question, prefix); ok {
-			taken[rest] = answer
-			delete(f, question)
-		}
-	}
-	return taken
 }
 
 // extracted is the tests of a release, as modules of a user.
@@ -141,9 +137,9 @@ type extracted struct {
 	shared  *sharedRuns
 }
 
-// differences returns the tests of the subject's folder whose verdict differs from that with their
-// release, and counts all tests. Only those that do not pass today are run with the release.
-func (s subject) differences(tests extracted, runner string, skipped []string) (map[string]testRun, tally) {
+// compareRuns runs the tests of the subject's folder, and counts them. Only those that do not pass
+// today are run with their release, too.
+func (s subject) compareRuns(tests extracted, runner string, skipped []string) (comparison, tally) {
 	declared := s.declaredTests()
 	s.importing(s.version, tests.root).prune()
 	kept := s.declaredTests()
@@ -164,7 +160,7 @@ func (s subject) differences(tests extracted, runner string, skipped []string) (
 	}
 	failing := topLevel(before, "fail")
 	s.t.Logf("%d tests pass; these also fail with the release: %v", len(passed), failing)
-	return changedVerdicts(before, today), tally{
+	return comparison{before, today}, tally{
 		compared: len(passed) + len(topLevel(before, "pass")),
 		dropped:  len(dropped),
 		skipped:  len(skipped) + len(topLevel(before, "skip")),

@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -9,26 +8,50 @@ import (
 	"testing"
 )
 
-// changedVerdicts returns today's runs of the tests that have passed before, and no longer do. A test
-// that logs the same verdicts as before is not among them: it fails at a wording or a count. Nor is
-// one whose subtests tell what has changed.
-func changedVerdicts(before, today map[string]testRun) map[string]testRun {
-	var lost []string
-	for name, old := range before {
-		if old.action == "pass" && today[name].action != "pass" {
-			lost = append(lost, name)
+// comparison has the runs of some tests with their release, and with the checkout.
+type comparison struct{ before, today map[string]testRun }
+
+// failures returns the failure texts of each test that has passed before, and no longer does.
+// A test that logs the same verdicts as before fails at a wording or a count. It is left out,
+// unless its test function has an excuse.
+func (c comparison) failures(excused excuses) map[string][]string {
+	all := map[string]testRun{}
+	maps.Copy(all, c.before)
+	maps.Copy(all, c.today)
+	found := map[string][]string{}
+	for name := range all {
+		isReworded := c.hasSameVerdicts(name) && !excused.concern(functionOf(name))
+		if !c.isLost(name) || isReworded {
+			continue
+		}
+		if texts := c.failureTexts(name); len(texts) > 0 {
+			found[name] = texts
 		}
 	}
-	changed := map[string]testRun{}
-	for _, name := range lost {
-		verdicts := verdictsIn(before[name].output)
-		isSame := today[name].action == "fail" && len(verdicts) > 0 && slices.Equal(verdicts, verdictsIn(today[name].output))
-		isParent := slices.ContainsFunc(lost, func(other string) bool { return strings.HasPrefix(other, name+"/") })
-		if !isSame && !isParent {
-			changed[name] = today[name]
-		}
+	return found
+}
+
+// functionOf returns the name of the test function to which a test or subtest belongs.
+func functionOf(test string) string {
+	function, _, _ := strings.Cut(test, "/")
+	return function
+}
+
+// isLost reports whether a test no longer passes. A subtest that is new or was skipped is lost if
+// it fails in a test function that has passed.
+func (c comparison) isLost(name string) bool {
+	action := c.today[name].action
+	if c.before[name].action == "pass" {
+		return action != "pass"
 	}
-	return changed
+	fails := !slices.Contains([]string{"", "pass", "skip"}, action)
+	return fails && c.before[functionOf(name)].action == "pass"
+}
+
+func (c comparison) hasSameVerdicts(name string) bool {
+	verdicts := verdictsIn(c.before[name].output)
+	areSame := slices.Equal(verdicts, verdictsIn(c.today[name].output))
+	return c.today[name].action == "fail" && len(verdicts) > 0 && areSame
 }
 
 // loggedVerdict matches what the tests in service/internal/testonly/cases log for each search.
@@ -41,20 +64,86 @@ func verdictsIn(output string) (verdicts []string) {
 	return verdicts
 }
 
-// unexplained describes the changed tests that have no reason, and the reasons that have no such test.
-func unexplained(changed map[string]testRun, reasons facts) (problems []string) {
-	for _, name := range slices.Sorted(maps.Keys(changed)) {
-		if reasons[name] == "" {
-			problems = append(problems, fmt.Sprintf("%s no longer passes: fix that, or give the reason in verdicts.txt\n%s", name, changed[name].output))
+// failureTexts returns the failures of a lost test, without those of its subtests.
+func (c comparison) failureTexts(name string) []string {
+	texts := newMessages(c.before[name].output, c.today[name].output)
+	switch c.today[name].action {
+	case "fail":
+		if len(texts) == 0 && !c.hasFailingSubtest(name) {
+			return []string{"(fails without a new message)"}
 		}
+		return texts
+	case "skip":
+		return append(texts, "(is skipped)")
+	case "":
+		return []string{"(does not run)"}
+	default:
+		return append(texts, "(does not end)")
 	}
-	for _, name := range slices.Sorted(maps.Keys(reasons)) {
-		if _, isChanged := changed[name]; !isChanged {
-			problems = append(problems, name+" has not changed: remove it from verdicts.txt")
-		}
-	}
-	return problems
 }
+
+func (c comparison) hasFailingSubtest(name string) bool {
+	for other, run := range c.today {
+		if strings.HasPrefix(other, name+"/") && run.action == "fail" {
+			return true
+		}
+	}
+	return false
+}
+
+var (
+	statusLine = regexp.MustCompile(`^(?:=== [A-Z]+|--- [A-Z]+:) `)
+	position   = regexp.MustCompile(`^ *\S+\.go:\d+: ?`)
+	number     = regexp.MustCompile(`\d[\d.,]*(?:[nµm]?s\b)?`)
+
+	// skipFlag matches the gate's own flag in a command that caulk prints. It differs between runs.
+	skipFlag = regexp.MustCompile(` -skip '[^']*'`)
+)
+
+// newMessages returns the messages that only today's output of a test has. The output of go test
+// does not tell an error from a log, so each of them counts as a failure. A message is not new if
+// the same line of code has logged it before, perhaps with other numbers.
+func newMessages(before, today string) (texts []string) {
+	key := func(message string) string {
+		return position.FindString(message) + number.ReplaceAllString(message, "0")
+	}
+	logged := map[string]int{}
+	for _, message := range messagesIn(before) {
+		logged[key(message)]++
+	}
+	for _, message := range messagesIn(today) {
+		if logged[key(message)] > 0 {
+			logged[key(message)]--
+			continue
+		}
+		texts = append(texts, position.ReplaceAllString(message, ""))
+	}
+	return texts
+}
+
+// messagesIn splits the output of a test into one line for each call of Log or Error. Other output
+// between such calls, such as a panic, is a message of its own.
+func messagesIn(output string) (messages []string) {
+	const continuation = "        " // package testing indents the further lines of a call
+	inOtherOutput := false
+	for _, line := range slices.DeleteFunc(lines(output), statusLine.MatchString) {
+		isIndented := strings.HasPrefix(line, continuation) && len(messages) > 0
+		isCall := position.MatchString(line)
+		isMoreOutput := inOtherOutput && !isCall
+		if isIndented || isMoreOutput {
+			messages[len(messages)-1] += " " + line
+			continue
+		}
+		messages = append(messages, line)
+		inOtherOutput = !isCall
+	}
+	for i, message := range messages {
+		messages[i] = oneLine(skipFlag.ReplaceAllString(message, ""))
+	}
+	return messages
+}
+
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 func TestChangedVerdicts(t *testing.T) {
 	const holds, violated = "a_test.go:1: holds, 5 states", `a_test.go:1: violates "once": twice`
@@ -75,20 +164,9 @@ func TestChangedVerdicts(t *testing.T) {
 		before[name] = runs[0]
 		today[name] = runs[1]
 	}
-	got := slices.Sorted(maps.Keys(changedVerdicts(before, today)))
+	got := slices.Sorted(maps.Keys(comparison{before, today}.failures(nil)))
 	want := []string{"OtherProperty", "Parent/changed", "Parent/not_run", "Refused", "Silent", "Skipped", "Violated"}
 	if !slices.Equal(got, want) {
 		t.Errorf("the changed tests are %q, want %q", got, want)
-	}
-}
-
-func TestUnexplained(t *testing.T) {
-	changed := map[string]testRun{"Listed": {}, "NoReason": {}, "Unlisted": {}}
-	var got []string
-	for _, problem := range unexplained(changed, facts{"Listed": "corrected", "NoReason": "", "Needless": "corrected"}) {
-		got = append(got, strings.Fields(problem)[0])
-	}
-	if want := []string{"NoReason", "Unlisted", "Needless"}; !slices.Equal(got, want) {
-		t.Errorf("the problems are about %q, want %q", got, want)
 	}
 }
