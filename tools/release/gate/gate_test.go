@@ -89,6 +89,8 @@ var aspects = []aspect{
 	{name: "numbers", isCopied: true, observe: observeKeptTest("numbers")},
 	{name: "stopped", isCopied: true, observe: observeKeptTest("nodes")},
 	{name: "rolling", isCopied: true, observe: observeKeptTest("rolling")},
+	{name: "optional", isCopied: true, observe: observeVersionsTest("nodes")},
+	{name: "stand-ins", isCopied: true, observe: observeVersionsTest("rolling")},
 	packetsAspect("packets"),
 	packetsAspect("named-packets", "--cluster", "blue"),
 	{name: "monitoring", observe: observeMonitoring},
@@ -117,6 +119,7 @@ var aspects = []aspect{
 	keptAspect("overhttp", "overhttp", caulkCheck),
 	keptAspect("isolated", "isolated", caulkCheck),
 	keptAspect("workloads", "workloads", caulkCheck),
+	keptAspect("loopback", "loopback", caulkCheck),
 }
 
 func aspectNamed(name string) aspect {

@@ -122,6 +122,7 @@ var samples = []string{
 	"explore --algo mark0 --wipe 2",
 	"explore --algo twophase-log --param managers=6 --effort 1",
 	"explore --algo raft --agents 5 --effort 1",
+	"diff resend-twice resend --param commands=9 --max-disconnects 9 --effort 1",
 }
 
 // observeReports returns the exit status of each sample, and the fields in the reports of each

@@ -3,6 +3,7 @@ package gate
 import (
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -39,6 +40,9 @@ func observeRecorded(s subject, _ facts) facts {
 		found[name] = fmt.Sprintf("%s, caveats %v, %d steps, story %t", verdictWord.FindString(text), caveats, len(stepOfStory.FindAllString(text, -1)), hasStory)
 		for _, detail := range slices.Concat(s.shownDetails(file, text), s.shownTexts(file, text)) {
 			found[name+" "+detail] = "shown"
+		}
+		for _, field := range s.shownFields(file, hasStory) {
+			found[name+" the field "+field] = "shown"
 		}
 	}
 	return found
@@ -113,6 +117,38 @@ func (s subject) shownTexts(file, output string) (details []string) {
 		}
 	}
 	return details
+}
+
+// rewordedFields are the fields of reports that caulk show puts into its own words.
+var rewordedFields = []string{
+	"assumes", "at_least", "caveats", "deadline", "factors", "forecast", "gone", "has_bug",
+	"memory_bytes", "timeout_limit", "without_clocks", "work",
+}
+
+// shownFields returns the rewordedFields without which caulk show makes another text or picture of
+// a stored report.
+func (s subject) shownFields(file string, hasStory bool) (fields []string) {
+	s = s.in(s.t, "")
+	show := func(report string) string {
+		check(s.t, os.WriteFile(filepath.Join(s.dir, "report.json"), []byte(report), 0o644))
+		if !hasStory {
+			return s.mustCaulk("show report.json").stdout
+		}
+		text := s.mustCaulk("show report.json --sequence path.svg").stdout
+		return text + read(s.t, filepath.Join(s.dir, "path.svg"))
+	}
+	stored := read(s.t, file)
+	whole := show(stored)
+	if show(stored) != whole {
+		s.t.Fatalf("caulk shows %s in two ways", filepath.Base(file))
+	}
+	for _, field := range rewordedFields {
+		without := strings.ReplaceAll(stored, `"`+field+`":`, `"unknown":`)
+		if without != stored && show(without) != whole {
+			fields = append(fields, field)
+		}
+	}
+	return fields
 }
 
 // observeShop runs tests that open a path as plain Go and checkpoints with caveats, and a generated test, which must fail.

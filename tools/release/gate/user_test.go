@@ -105,6 +105,15 @@ func observeStock(s subject, _ facts) facts {
 	return found
 }
 
+// observeVersionsTest runs the tests of a package of testdata/versions with the stored files.
+func observeVersionsTest(pkg string) func(subject, facts) facts {
+	return func(s subject, _ facts) facts {
+		user := s.workspace("versions", ".")
+		s.lend(filepath.Join(user.dir, pkg, "testdata"))
+		return user.passingTests(goTest, "./"+pkg)
+	}
+}
+
 func observePrograms(s subject, _ facts) facts {
 	return s.user().passingTests(goTest, "./programs/...")
 }
