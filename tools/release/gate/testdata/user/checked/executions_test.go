@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/sim"
 )
@@ -36,4 +37,30 @@ func TestArtifactsAndOutputOfNodes(t *testing.T) {
 	if r.Property != "there is no story" || !strings.Contains(r.Text, "member 2 is ready") {
 		t.Errorf("the story is:\n%s", r.Text)
 	}
+}
+
+// A subtest watches an invariant for as long as its node runs. It relies on such a subtest running,
+// which Eventually confirms, and on it being free to end with the execution.
+func TestSubtestWatchesUntilTheEnd(t *testing.T) {
+	sim.Check(t, sim.Options{Executions: 5, Without: sim.AllFaults}, func(w *sim.World) {
+		rounds := 0
+		w.Node(func(*sim.Node) {
+			go t.Run("watch", func(*testing.T) {
+				for {
+					before := time.Now()
+					time.Sleep(time.Second)
+					if !time.Now().After(before) {
+						w.Fail("time passes", "it is still %v", before)
+					}
+					rounds++
+				}
+			})
+		})
+		w.Eventually("the subtest watches", func() error {
+			if rounds < 3 {
+				return errors.New("too few rounds")
+			}
+			return nil
+		})
+	})
 }

@@ -1,7 +1,9 @@
 package proofs
 
 import (
+	"context"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
@@ -29,4 +31,27 @@ func TestHelperNamedDisconnected(t *testing.T) {
 	sys := pairOf(model.Of(member{adder(1)}))
 	sys.Crash = []model.ID{1}
 	run(t, sys, explorer.Options{}, scenario.Want{Verdict: explorer.Holds, Strict: true})
+}
+
+// A program gives up at the first sign of progress, unless that announces a violation. It relies on
+// calls "about once a second", so that tiny twins have none.
+func TestTwinsThatEndBeforeAnyProgress(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	giveUp := func(p explorer.Progress) {
+		if p.Violated == "" {
+			cancel()
+		}
+	}
+	broken := explorer.Twin{System: pairOf(model.Of(adder(2)))}
+	fixed := explorer.Twin{System: pairOf(model.Of(adder(1)))}
+	began := time.Now()
+	r, err := explorer.ExploreTwins(ctx, broken, fixed, explorer.Options{Effort: 1, Progress: giveUp})
+	if time.Since(began) > time.Second/2 {
+		return // on so busy a machine, a call is due
+	}
+	check(t, err)
+	if r.Proof == nil {
+		t.Errorf("the fix is not proved: %s", r.Fixed.Verdict)
+	}
 }

@@ -64,3 +64,10 @@ func TestKindThatPanicsBeyondTheDepth(t *testing.T) {
 		t.Errorf("the results are %v", results)
 	}
 }
+
+// It relies on a replay that calls handlers only in the states of its path.
+func TestReplayStaysOnItsPath(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "path.json")
+	command(t, pager(func(int) {}), 1, "explore", "--algo", "own", "--json", file)
+	command(t, pager(fixture(t)), 1, "replay", file)
+}
