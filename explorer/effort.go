@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/plain"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/sys/pace"
@@ -41,9 +42,9 @@ type spender struct {
 	session  *effort.Session
 	question effort.Question
 	opts     Options
-	asked    *search.Search // it never runs, and has the limit of memory that all share
-	changed  error          // why the smaller settings only have lower budgets, or nil
-	unfixed  *Violation     // of a fixed twin, on the path on which its broken twin fails as plain Go; or nil
+	asked    *search.Search   // it never runs, and has the limit of memory that all share
+	changed  error            // why the smaller settings only have lower budgets, or nil
+	suspect  *plain.Violation // the path on which the broken twin fails as plain Go, or nil
 	started  time.Time
 	reported time.Time // the time of the last call of Options.Progress
 

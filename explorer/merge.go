@@ -30,8 +30,7 @@ func Merge(reports []*Report) (*Report, error) {
 		Schema: Schema, Setting: first.Setting, Search: first.Search, Seed: first.Seed, Walks: new(int64),
 		Verdict: Incomplete, Assumptions: first.Assumptions, Bounds: []Bound{}, Properties: slices.Clone(first.Properties),
 		Reduce: append([]string{}, first.Reduce...), Unexercised: slices.Clone(first.Unexercised), Caveats: withSubjects(first.Caveats),
-		LeftOut: first.LeftOut,
-		Notes:   []string{"shards can visit the same states, so the number of states is that of the largest shard"},
+		Notes: []string{"shards can visit the same states, so the number of states is that of the largest shard"},
 	}
 	for i, r := range reports {
 		if r.Shard.Of != first.Shard.Of || *r.Seed != *first.Seed || !slices.Equal(r.Flags(), first.Flags()) ||
@@ -90,5 +89,8 @@ func (r *Report) add(shard *Report) {
 		}
 	}
 	r.Unexercised = slices.DeleteFunc(r.Unexercised, func(gap string) bool { return !slices.Contains(shard.Unexercised, gap) })
+	if r.LeftOut == nil { // the shards of v0.1.8 and earlier releases lack it
+		r.LeftOut = shard.LeftOut
+	}
 	r.mergeCaveats(shard)
 }

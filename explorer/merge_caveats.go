@@ -33,6 +33,11 @@ func (r *Report) mergeCaveats(shard *Report) {
 	if r.Violation != nil {
 		r.Caveats = nil
 	}
+	for _, c := range r.Caveats {
+		if c.Unexercised != "" && !slices.Contains(r.Unexercised, c.Unexercised) {
+			r.Unexercised = append(r.Unexercised, c.Unexercised)
+		}
+	}
 }
 
 // isOfEvent reports whether a caveat says that something has happened.

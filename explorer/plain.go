@@ -16,7 +16,6 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
 )
 
@@ -31,10 +30,6 @@ type plainFindings struct {
 
 // samplePlainGo makes the runs that follow searches without a violation.
 func (r *reporter) samplePlainGo() (f plainFindings, err error) {
-	if r.spender != nil && r.spender.unfixed != nil {
-		f.violation, f.PlainGo = r.spender.unfixed, r.spender.unfixed.Property
-		return f, nil
-	}
 	const room = 16 << 20 // the runs do not check the limit; a thousand agents need about 12 MB
 	isOutOfMemory := r.found.EndedBy == BoundMemory && r.decision.Verdict == verdict.Incomplete && !r.decision.UsesProof
 	if isOutOfMemory && !r.Allows(room) {
@@ -101,9 +96,13 @@ func (r *reporter) plainOptions() plain.Options {
 	if o.Depth != nil {
 		length = min(length, *o.Depth)
 	}
+	var suspect *plain.Violation
+	if r.spender != nil {
+		suspect = r.spender.suspect
+	}
 	return plain.Options{
 		Work: min(max(leastWork, work/shareOneIn), mostWork), Moves: movesForEach * (transitions + 1), Length: length,
-		Seed: o.Seed + uint64(o.Shard.Number), HandlerTime: o.HandlerTime,
+		Seed: o.Seed + uint64(o.Shard.Number), HandlerTime: o.HandlerTime, Suspect: suspect,
 		ReportsAll: r.found.EndedBy == BoundEffort, // an effort asks for any violation, however deep
 	}
 }
@@ -155,32 +154,22 @@ func countsText(proof *verdict.Proof) string {
 	return "the counts are those of a proof"
 }
 
-// replayIn makes the path of a violation in another system, and checks only its property.
-func (v *Violation) replayIn(sys model.System) (trace.Outcome, error) {
+// asSuspect returns the plain.Options.Suspect for a violation of another system. It is nil if this
+// system lacks its start.
+func asSuspect(sys *model.System, v *Violation) *plain.Violation {
+	start := slices.IndexFunc(sys.AllStarts(), func(s map[model.ID]string) bool { return v.Start == nil || maps.Equal(s, v.Start) })
+	if start < 0 {
+		return nil
+	}
+	return &plain.Violation{Start: start, Steps: v.Path}
+}
+
+// failsAsPlainGo reports whether the path of a violation also is one in a system.
+func failsAsPlainGo(sys model.System, v *Violation) (bool, error) {
 	if v.Start != nil {
 		sys.Starts, sys.OtherStarts = v.Start, nil
 	}
 	sys.Properties = slices.DeleteFunc(slices.Clone(sys.Properties), func(p model.Property) bool { return p.Name != v.Property })
-	return trace.Replay(&sys, trace.Path{Steps: v.Path, Property: v.Property})
-}
-
-// repeatedIn returns the violation that the same path is in another system, or nil.
-func (v *Violation) repeatedIn(sys model.System) *Violation {
-	o, err := v.replayIn(sys)
-	if err != nil || o.Start.IsZero() {
-		return nil
-	}
-	again := &Violation{Property: v.Property, Path: o.Steps(), Moves: len(o.Made), Start: v.Start, IsOnlyAsPlainGo: v.IsOnlyAsPlainGo}
-	labels := o.Labels()
-	again.State = labels[len(labels)-1]
-	i := slices.IndexFunc(o.Failures, func(f stepper.Failure) bool { return f.Property == v.Property })
-	switch {
-	case i >= 0:
-		again.Reason = o.Failures[i].Reason
-	case o.Panic != nil && v.Property == noPanic:
-		again.Reason = o.Panic.Error()
-	default:
-		return nil
-	}
-	return again
+	o, err := trace.Replay(&sys, trace.Path{Steps: v.Path, Property: v.Property})
+	return o.Verdict == trace.StillFails, err
 }

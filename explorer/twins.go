@@ -14,7 +14,6 @@ import (
 	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // Twin is a system with or without a bug.
@@ -155,11 +154,8 @@ func (r *TwinsReport) addFixed(ofBroken, x *spender, bug *effort.Answer, mode mo
 	if bug.Findings.IsViolated() {
 		answer, proof, err = twins.CheckFix(x.session, broken, fixed, bug)
 	} else { // only the runs as plain Go show the bug, so no search can prove its fix
-		x.unfixed = v.repeatedIn(*fixed.System)
-		answer, err = twins.CheckUnprovable(x.session, broken, fixed, v.Property, func(sys *model.System) (bool, error) {
-			o, err := v.replayIn(*sys)
-			return o.Verdict == trace.StillFails, err
-		})
+		x.suspect = asSuspect(fixed.System, v)
+		answer, err = twins.CheckUnprovable(x.session, broken, fixed, v.Property, func(sys *model.System) (bool, error) { return failsAsPlainGo(*sys, v) })
 	}
 	if err != nil {
 		return err

@@ -69,3 +69,27 @@ func TestAFixThatFailsOnTheKnownPathAsPlainGo(t *testing.T) {
 		t.Errorf("the fixed twin is %s, with the violation %+v", r.Fixed.Verdict, v)
 	}
 }
+
+// A failure that only the form of an empty slice causes is a caveat on that path, too.
+func TestAFixMayRelyOnTheFormsOfCopies(t *testing.T) {
+	twin := func(first []string, isBad func([]string) bool) explorer.Twin {
+		step := action("step", func(s diary) (diary, words, bool) {
+			if s.Balance == 0 {
+				return diary{Balance: 1, Log: first}, nil, true
+			}
+			return diary{Balance: 2, IsBad: isBad(s.Log)}, nil, s.Balance == 1
+		})
+		sys := systemOf(model.Of(scripted[diary, string]{actions: step}))
+		sys.Properties = []model.Property{model.EachAgent("good", func(_ model.ID, s diary) error { return errorIf(s.IsBad) })}
+		return explorer.Twin{System: sys}
+	}
+	broken := twin(make([]string, 1, 8), func(log []string) bool { return cap(log) == 8 })
+	fixed := twin([]string{}, func(log []string) bool { return log != nil })
+	r, err := explorer.ExploreTwins(t.Context(), broken, fixed, explorer.Options{Effort: 1})
+	if err != nil || r.Fixed == nil {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	if r.Fixed.Verdict != explorer.Holds || !hasCaveat(r.Fixed, explorer.CaveatPlainGo, "good") {
+		t.Errorf("the fixed twin is %s, with the caveats %v", r.Fixed.Verdict, r.Fixed.Caveats)
+	}
+}

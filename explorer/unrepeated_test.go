@@ -1,6 +1,7 @@
 package explorer_test
 
 import (
+	"sort"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -73,5 +74,56 @@ func TestAnUnfinishedSettingCallsNothingUnreachable(t *testing.T) {
 	r := spend(t, sys, explorer.Options{Algorithm: &a, Depth: new(3)}, 20*littleWork, only(effort.SmallerSearch))
 	if found := r.Effort.Smaller; len(found) != 1 || found[0].Unreached != nil {
 		t.Errorf("the smaller settings are %+v", found)
+	}
+}
+
+type secretVote struct{}
+
+func (secretVote) HidesSender() {}
+
+// Without its partitions, the set would merge the two votes.
+func TestAPropertyOfTheNetworkGetsNoFalseAlarm(t *testing.T) {
+	vote := action("vote", func(n int) (int, []model.Message[secretVote], bool) { return 1, model.Send(3, secretVote{}), n == 0 })
+	voter := model.Of(scripted[int, secretVote]{actions: vote})
+	sys := systemOf(voter, voter, model.Of(scripted[int, secretVote]{}))
+	sys.Network, sys.Budgets = model.Set, map[model.Budget]int{model.Partitions: 1}
+	sys.Cuts = []model.Cut{{From: []model.ID{1}, To: []model.ID{2}}}
+	sys.Properties = []model.Property{model.Always("two votes", func(v model.View) error {
+		haveVoted := model.StateOf[int](v, 1)+model.StateOf[int](v, 2) == 2
+		return errorIf(haveVoted && len(v.InFlight()) < 2)
+	})}
+	r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet))
+	if r.Verdict != explorer.Incomplete || hasCaveat(r, explorer.CaveatUnrepeated, "two votes") {
+		t.Errorf("%s, with the caveats %v", r.Verdict, r.Caveats)
+	}
+}
+
+// The bisection ends at the deepest violation that the effort meets, which is in its last slice.
+func TestAViolationCountsInTheLastSliceOfASmallerSetting(t *testing.T) {
+	const deepest = 1 << 12
+	first := sort.Search(deepest, func(depth int) (isMissed bool) {
+		hasMet := false
+		a := model.Algorithm{Params: []model.Param{{Name: "size", Min: 1, Default: 2, Max: 2, IsSize: true}}}
+		a.Make = func(c model.Config) model.System {
+			sys := systemOf(model.Of(scripted[int, int]{actions: countTo[int](1 << 30)}))
+			sys.Properties = []model.Property{model.Always("low", func(v model.View) error {
+				isBad := c.Params["size"] == 1 && floorOf(v) == depth
+				hasMet = hasMet || isBad
+				return errorIf(isBad)
+			})}
+			return sys
+		}
+		sys, err := a.System(model.Config{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := spend(t, sys, explorer.Options{Algorithm: &a, Depth: new(1)}, littleWork/5, only(effort.SmallerSearch))
+		if hasMet && r.Violation == nil {
+			t.Errorf("the violation at a depth of %d was met, but the verdict is %s", depth, r.Verdict)
+		}
+		return !hasMet
+	})
+	if first == 0 || first == deepest {
+		t.Errorf("the first depth that is missed is %d, so no violation was in the last slice", first)
 	}
 }

@@ -195,7 +195,6 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration, 
 		options = withStableCounts(options, c.Want)
 		stable, err := explorer.Explore(ctx, c.System, options)
 		if mismatch(c.Want.current(&c.System, stable, err), stable, err) == "" && !losesFinding(c.Want, report, stable) {
-			notes = append(notes, lostViolation(report, stable)...)
 			report, failure = stable, ""
 		}
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/show/caveats"
-	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -40,22 +39,17 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 // that the first search has found. The second has fewer strategies and reductions, so it can see
 // less. Its report can be nil.
 //
-// A case that wants Incomplete claims nothing about the system, so it can lose anything but the
-// violation of an effort. If it is strict, it can lose no violation.
+// A case that wants Incomplete claims nothing about the system, so it can lose an "untested".
 func losesFinding(w Want, first, stable *explorer.Report) bool {
 	switch {
-	case stable != nil && stable.Violation != nil:
-		return false
-	case caveats.Unrepeated(first) != nil:
-		return true
+	case first.Violation != nil || caveats.Unrepeated(first) != nil:
+		return stable == nil || stable.Violation == nil
 	case stable != nil && stable.Verdict == explorer.Violated:
-		return false
-	case first.Verdict == explorer.Violated && (first.Effort != nil || w.Strict):
-		return true
-	case stable == nil || w.Verdict == explorer.Incomplete:
 		return false
 	case first.Verdict == explorer.Violated:
 		return true
+	case stable == nil || w.Verdict == explorer.Incomplete:
+		return false
 	}
 	isExcused := false
 	for i, p := range first.Properties {
@@ -68,15 +62,6 @@ func losesFinding(w Want, first, stable *explorer.Report) bool {
 		isExcused = true
 	}
 	return first.Verdict == explorer.Untested && stable.Verdict != explorer.Untested && !isExcused
-}
-
-// lostViolation returns a note if only the first search of a case has a violation. The second
-// report can be nil.
-func lostViolation(first, stable *explorer.Report) []string {
-	if first.Verdict != explorer.Violated || stable == nil || stable.Verdict == explorer.Violated {
-		return nil
-	}
-	return []string{"the case passes because it wants its limit to end the search, but a reduced search says " + wording.OfTest(first).Headline}
 }
 
 // withStableCounts returns the options of the second search of a case. Its proofs come one after another, so they can need more work.

@@ -22,8 +22,7 @@ func TestExpectationsOfEarlierReleases(t *testing.T) {
 		failure string
 	}{
 		"today's count":                           {explorer.Options{}, Want{Verdict: explorer.Violated, States: 10}, ""},
-		"a limit that it had":                     {explorer.Options{MaxStates: 300}, Want{Verdict: explorer.Incomplete}, ""},
-		"the same, but strict":                    {explorer.Options{MaxStates: 300}, Want{Verdict: explorer.Incomplete, Strict: true}, "verdict: violated"},
+		"a limit that would hide a bug":           {explorer.Options{MaxStates: 300}, Want{Verdict: explorer.Incomplete}, "verdict: violated"},
 		"a strict count":                          {explorer.Options{}, Want{States: 10, Strict: true}, "a violation that it does not expect"},
 		"the same, with the verdict":              {explorer.Options{}, Want{Verdict: explorer.Violated, States: 10, Strict: true}, ""},
 		"neither count":                           {explorer.Options{MaxStates: 300}, Want{States: 1}, "states: 10, want 1"},
@@ -90,7 +89,7 @@ func TestWhatASecondSearchMustNotLose(t *testing.T) {
 		"another path":                      {Want{}, ofEffort(violated, violated), ofEffort(violated, violated), false},
 		"the violation of an effort":        {Want{Verdict: incomplete}, ofEffort(violated, violated), sample, true},
 		"the violation of a reduced search": {Want{NoViolation: true}, reduced, sample, true},
-		"the same, for a wanted limit":      {Want{Verdict: incomplete}, reduced, sample, false},
+		"the same, for a wanted limit":      {Want{Verdict: incomplete}, reduced, sample, true},
 		"an untested system":                {Want{NoViolation: true}, ofEffort(untested, explorer.Holds), sample, true},
 		"an untested property":              {Want{NoViolation: true}, ofEffort(incomplete, untested), sample, true},
 		"untested in both":                  {Want{Verdict: untested}, ofEffort(untested, untested), ofEffort(untested, untested), false},

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
@@ -120,7 +121,7 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 		return "The broken twin: " + describe(r.Broken, &pair.Broken.System) + "The fixed twin: " + describe(r.Fixed, &pair.Fixed.System) + why
 	}
 	v := r.Broken.Violation
-	failure := pair.failureOfBroken(v)
+	failure := pair.failureOfBroken(r.Broken)
 	record(t, brokenPrefix, nameOf(t)+brokenVariant, &pair.Broken.System, r.Broken, failure)
 	if failure != "" {
 		return describe(r.Broken, &pair.Broken.System) + failure + "\n" + commands(t, brokenVariant, r.Broken)
@@ -152,9 +153,11 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 	return ""
 }
 
-// failureOfBroken returns why the broken twin fails the test, or "". Its violation can be nil.
-func (pair Twins) failureOfBroken(v *explorer.Violation) string {
-	switch {
+// failureOfBroken returns why the broken twin fails the test, or "".
+func (pair Twins) failureOfBroken(r *explorer.Report) string {
+	switch v := r.Violation; {
+	case caveats.Unrepeated(r) != nil:
+		return "The broken twin fails, but the check of its fix needs a path: make both twins smaller, or raise Options.Effort."
 	case v == nil:
 		return "The broken twin must have a violation with a path: if it has the bug, raise Options.Effort."
 	case pair.Property != "" && v.Property != pair.Property:
@@ -173,7 +176,7 @@ func (pair Twins) savingBroken(t *testing.T, progress func(explorer.Progress)) f
 	name := nameOf(t) + brokenVariant
 	return func(p explorer.Progress) {
 		if r := p.Broken; r != nil {
-			failure := pair.failureOfBroken(r.Violation)
+			failure := pair.failureOfBroken(r)
 			// A folder that cannot be written is reported by record, and once is enough.
 			_, _ = writeArtifacts(t, brokenPrefix, outcomeOf(name, r, failure), &pair.Broken.System, r, failure)
 		}

@@ -56,12 +56,12 @@ func (u usage) shown(body any, kind string, fields []canonical.Field) (shown []c
 	}
 	for _, f := range fields {
 		isTelling := u[fieldOfKind{kind, f.Name}]
+		isOneOfFew := len(outermost) <= few && outermost[f.Name]
 		if name := blankStruct(body, fields, f.Name); name != "" {
 			f = canonical.Field{Name: name, Text: "{}"}
 		} else if !isZero(body, f) {
 			isTelling = true
 		}
-		isOneOfFew := len(outermost) <= few && outermost[f.Name]
 		isShown := showsAll || isOneOfFew || isTelling
 		if isShown && !slices.Contains(shown, f) {
 			shown = append(shown, f)

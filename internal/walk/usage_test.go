@@ -90,7 +90,7 @@ func TestWhichZerosAMessageShows(t *testing.T) {
 	}{
 		{[]any{ownType{}}, "ownType A 0 B 0 C 0 Job {}"},
 		{[]any{ownType{Job: order{Serial: 1}}}, `ownType A 0 B 0 C 0 Job.Client "" Job.Serial 1`},
-		{[]any{narrow{Type: "Put"}}, "Put N 0 Job {}"},
+		{[]any{narrow{Type: "Put"}}, "Put N 0"},
 		{[]any{narrow{Type: "Job"}}, "Job N 0"},
 		{[]any{query{Type: "Answer"}, query{Type: "Answer", Value: 1}}, "Answer Value 0"},
 		{[]any{query{Type: "Answer"}, query{Type: "Write", Value: 1}}, "Answer"},

@@ -47,6 +47,7 @@ func (c *climber) search(on *smaller.Rung, forecast search.Work) error {
 	// Twins report the caveats of their property, so these must not be an accident of a small sample.
 	isDecided := inner.decision.IsFinal && !inner.decision.PropertyNeedsClocks
 	switch {
+	case inner.found.IsViolated(): // also in the last slice of the effort
 	case t.isStopped():
 		return ErrStopped
 	case hasMore && !isDecided:
@@ -152,6 +153,7 @@ func (c *climber) measure(r *rung, won win, hasEnded bool) {
 func (c *climber) close(r *rung) {
 	if r.inner != nil {
 		a, err := r.inner.abandon()
+		c.liftUnrepeated(r) // a prover can have been looking for its path
 		if err == nil && !a.Findings.IsViolated() {
 			c.effort.describe(&r.result, r.properties, a)
 		}

@@ -3,6 +3,7 @@ package effort
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/model"
@@ -11,6 +12,16 @@ import (
 // A prover can meet a real violation and have no path to it. No proof can change that result, so
 // the rest of the effort looks for the path: the sweeps end, the other provers and the smaller
 // settings keep only the failing properties, and no strategy gives its slices away.
+
+// showsRealViolations reports whether each violation in the search of an attempt is one of the
+// system. Fewer faults only remove paths. But the messages in flight can then look different:
+// without partitions, a set merges equal anonymous messages.
+func (a *attempt) showsRealViolations(s *search.Search) bool {
+	readsNetwork := s.Checker.AssumptionReadsNetwork || s.Checker.Any(func(p *property.Property) bool {
+		return p.ReadsNetwork && p.Kind != model.KindSometimes
+	})
+	return !a.with.addsPaths() && !readsNetwork
+}
 
 // addUnrepeated records such a violation.
 func (e *Effort) addUnrepeated(u verdict.Unrepeated) {
@@ -27,8 +38,9 @@ func (e *Effort) DeservesWork(p model.Property) bool {
 
 // liftUnrepeated learns from the violations without a path that the effort of a rung has met.
 //
-// A lower budget only disables moves, so a violation of safety stays one with all budgets restored,
-// and a lower size is declared to be correct, too. Any other needs its path; see Enlarge.
+// For the agents, a lower budget only disables moves, so a violation of safety stays one with all
+// budgets restored. A lower size is declared to be correct, too. Any other violation needs its
+// path; see Enlarge.
 func (c *climber) liftUnrepeated(r *rung) {
 	e := c.effort
 	for _, u := range r.inner.found.Unrepeated {

@@ -35,6 +35,9 @@ type Options struct {
 	// ReportsAll also asks for the violations that a search could find. They have no Difference.
 	ReportsAll bool
 
+	// Suspect is the violation of a similar system, or nil. The first run follows its steps.
+	Suspect *Violation
+
 	Seed        uint64
 	HandlerTime time.Duration
 }
@@ -106,7 +109,7 @@ func Sample(ctx context.Context, sys *model.System, o Options) (Result, error) {
 	s := &sampler{ctx: ctx, sys: sys, caller: caller, rng: rand.New(rand.NewPCG(o.Seed, 5)), reportsAll: o.ReportsAll}
 	s.copies = stepper.With(caller, sys, o.HandlerTime)
 	s.plain = s.copies.AsPlainGo()
-	if caller.AreCopiesExact() { // only the repetition of calls is left to do
+	if caller.AreCopiesExact() && o.Suspect == nil { // only the repetition of calls is left to do
 		s.sys = new(*sys)
 		s.sys.Properties = nil
 		s.copies = stepper.With(caller, s.sys, o.HandlerTime)
@@ -141,7 +144,8 @@ func (s *sampler) sample(o Options) (Result, error) {
 	s.failedByForms = map[string]bool{}
 	for canContinue() {
 		s.passesOver = !s.passesOver
-		r, err := s.begin(s.rng.IntN(len(s.sys.AllStarts())))
+		r, err := s.beginLike(o.Suspect)
+		o.Suspect = nil
 		for err == nil && !r.isOver && len(r.path) < o.Length && canContinue() {
 			err = r.advance()
 		}
@@ -166,6 +170,27 @@ func (s *sampler) sample(o Options) (Result, error) {
 		}
 	}
 	return Result{Difference: s.difference, OfForms: ofForms, IsCut: hasWork(), Moves: s.moves, Work: s.work()}, nil
+}
+
+// beginLike returns a run that has made the steps of a violation, as far as they are possible. For
+// nil, it returns one at a random start.
+func (s *sampler) beginLike(suspect *Violation) (*run, error) {
+	if suspect == nil {
+		return s.begin(s.rng.IntN(len(s.sys.AllStarts())))
+	}
+	r, err := s.begin(suspect.Start)
+	for _, step := range suspect.Steps {
+		if err != nil || r.isOver {
+			break
+		}
+		moves, _ := s.plain.Moves(r.at) // the run meets any error itself
+		choice, missing := stepper.Find(moves, step.Label, step.Body)
+		if missing != nil {
+			break
+		}
+		err = r.repeat(choice)
+	}
+	return r, err
 }
 
 // isRefusal reports whether an error ends the sample. Any other ends only its run, which has gone beyond the limits of the search, or has a difference.

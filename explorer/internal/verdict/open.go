@@ -95,12 +95,18 @@ func (o Obstacle) text(needsSize bool) string {
 	return o.Text
 }
 
-func (s Spurious) text() string {
-	path := "a path"
-	if moves := s.Moves; len(moves) > 0 {
-		const mostNamed = 3
-		path += fmt.Sprintf(" of %s (at its end: %s)", printable.Plural(int64(len(moves)), "move"), strings.Join(moves[max(0, len(moves)-mostNamed):], ", "))
+// pathText names a path by its length and its last moves, if they are known.
+func pathText(moves []string) string {
+	if len(moves) == 0 {
+		return "a path"
 	}
+	const mostNamed = 3
+	last := strings.Join(moves[max(0, len(moves)-mostNamed):], ", ")
+	return fmt.Sprintf("a path of %s (at its end: %s)", printable.Plural(int64(len(moves)), "move"), last)
+}
+
+func (s Spurious) text() string {
+	path := pathText(s.Moves)
 	return fmt.Sprintf("the cheapest proof fails on %s that is impossible here, because it needs that %s", path, printable.Enumerate(s.Relaxations, "or"))
 }
 

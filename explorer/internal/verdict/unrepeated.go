@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 )
@@ -36,7 +35,7 @@ func (j *judge) addUnrepeated() {
 			where = " with " + u.Lowered.String()
 		}
 		if len(u.Moves) > 0 {
-			where += ", after these moves: " + strings.Join(u.Moves, ", ")
+			where += ", on " + pathText(u.Moves)
 		}
 		j.add(UnrepeatedViolation, u.Property, "a proof has met a violation of %q%s; no search has repeated it, but the bug is real",
 			u.Property, where)
