@@ -70,16 +70,6 @@ func (e excuses) take(prefix string) excuses {
 	return taken
 }
 
-// concern reports whether a test function or one of its subtests has an excuse.
-func (e excuses) concern(function string) bool {
-	for name := range e {
-		if functionOf(name) == function {
-			return true
-		}
-	}
-	return false
-}
-
 // problems describes the failures that have no excuse, and the excuses that have no failure. It
 // prints them as entries of verdicts.txt, whose names begin with prefix.
 func (e excuses) problems(prefix string, failures map[string][]string) (problems []string) {
@@ -176,7 +166,7 @@ func TestAnExcuseCoversOnlyItsText(t *testing.T) {
 		today["T"] = testRun{"fail", ""}
 		today["T/a"] = testRun{"fail", log + known + end}
 		today[c.test] = testRun{c.action, c.output}
-		failures := comparison{before, today}.failures(excused)
+		failures := comparison{before, today}.failures()
 		got := strings.Join(excused.problems("pkg ", failures), "\n")
 		isFalseAlarm := c.want == "" && got != ""
 		if isFalseAlarm || !strings.Contains(got, c.want) {

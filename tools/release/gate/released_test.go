@@ -104,7 +104,7 @@ func TestReleasedTests(t *testing.T) {
 					if count.dropped > 0 {
 						count.print(release + "/" + name)
 					}
-					for _, problem := range excused.problems(name+" ", runs.failures(excused)) {
+					for _, problem := range excused.problems(name+" ", runs.failures()) {
 						t.Error(problem)
 					}
 					if *onlyTests == "" {

@@ -12,16 +12,13 @@ import (
 type comparison struct{ before, today map[string]testRun }
 
 // failures returns the failure texts of each test that has passed before, and no longer does.
-// A test that logs the same verdicts as before fails at a wording or a count. It is left out,
-// unless its test function has an excuse.
-func (c comparison) failures(excused excuses) map[string][]string {
+func (c comparison) failures() map[string][]string {
 	all := map[string]testRun{}
 	maps.Copy(all, c.before)
 	maps.Copy(all, c.today)
 	found := map[string][]string{}
 	for name := range all {
-		isReworded := c.hasSameVerdicts(name) && !excused.concern(functionOf(name))
-		if !c.isLost(name) || isReworded {
+		if !c.isLost(name) {
 			continue
 		}
 		if texts := c.failureTexts(name); len(texts) > 0 {
@@ -46,22 +43,6 @@ func (c comparison) isLost(name string) bool {
 	}
 	fails := !slices.Contains([]string{"", "pass", "skip"}, action)
 	return fails && c.before[functionOf(name)].action == "pass"
-}
-
-func (c comparison) hasSameVerdicts(name string) bool {
-	verdicts := verdictsIn(c.before[name].output)
-	areSame := slices.Equal(verdicts, verdictsIn(c.today[name].output))
-	return c.today[name].action == "fail" && len(verdicts) > 0 && areSame
-}
-
-// loggedVerdict matches what the tests in service/internal/testonly/cases log for each search.
-var loggedVerdict = regexp.MustCompile(`\.go:\d+: ((?:holds|incomplete), |violates ".*?": )`)
-
-func verdictsIn(output string) (verdicts []string) {
-	for _, match := range loggedVerdict.FindAllStringSubmatch(output, -1) {
-		verdicts = append(verdicts, match[1])
-	}
-	return verdicts
 }
 
 // failureTexts returns the failures of a lost test, without those of its subtests.
@@ -164,8 +145,8 @@ func TestChangedVerdicts(t *testing.T) {
 		before[name] = runs[0]
 		today[name] = runs[1]
 	}
-	got := slices.Sorted(maps.Keys(comparison{before, today}.failures(nil)))
-	want := []string{"OtherProperty", "Parent/changed", "Parent/not_run", "Refused", "Silent", "Skipped", "Violated"}
+	got := slices.Sorted(maps.Keys(comparison{before, today}.failures()))
+	want := []string{"OtherProperty", "Parent/changed", "Parent/not_run", "Refused", "Reworded", "Silent", "Skipped", "Violated"}
 	if !slices.Equal(got, want) {
 		t.Errorf("the changed tests are %q, want %q", got, want)
 	}
