@@ -120,7 +120,11 @@ func TestReleasedTests(t *testing.T) {
 			}
 			total.print(release)
 			for _, name := range slices.Sorted(maps.Keys(minimums)) {
-				t.Errorf("%s has a minimum in %s, but no tests", name, minimumsFile)
+				_, dir, _ := strings.Cut(name, ":")
+				isNewer := i < len(lastReleases)-1 && !exists(filepath.Join(old.source, strings.ReplaceAll(dir, ":", "/")))
+				if !isNewer {
+					t.Errorf("%s has a minimum in %s, but no tests", name, minimumsFile)
+				}
 			}
 			for _, problem := range listed.problems("", nil) {
 				t.Error(problem)
