@@ -106,10 +106,11 @@ func trySmaller(ctx context.Context, space *smaller.Space, o explorer.Options, s
 		sys, _ := space.System(rung.Setting) // the ladder has made it before
 		o.MaxStates = max(1, min(states, most))
 		r, err := explorer.Explore(ctx, sys, o)
-		rung.HasEnded = true
 		if err != nil || ctx.Err() != nil {
+			rung.Status = smaller.Refused
 			continue
 		}
+		rung.Status = smaller.Measured
 		states -= r.States
 		rung.Spent, rung.Work = r.States, r.States
 		endedEarly := command.EndedEarly(r)
@@ -118,7 +119,7 @@ func trySmaller(ctx context.Context, space *smaller.Space, o explorer.Options, s
 		case r.Violation != nil:
 			violated = append(violated, shortSearch{rung.Setting, r})
 		case endedEarly && !r.Complete:
-			rung.HasEnded, rung.IsLost = false, true
+			rung.Status = smaller.Lost
 		case r.Verdict != explorer.Violated && r.Verdict != explorer.Untested && !endedEarly:
 			passed = append(passed, shortSearch{rung.Setting, r})
 		}

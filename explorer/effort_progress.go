@@ -5,7 +5,9 @@ import (
 	"os"
 	"time"
 
+	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/internal/sys/memory"
 	"github.com/caulk-go/caulk/internal/sys/pace"
@@ -62,6 +64,17 @@ func (x *spender) showBroken(r *Report, spent search.Work) {
 	w := watch{spender: x, step: "the report", spent: func() search.Work { return spent }}
 	p := w.progress(search.Progress{States: r.States, Depth: r.Depth, Violated: r.Violation.Property})
 	p.Broken = &kept
+	x.opts.Progress(p)
+}
+
+// showProof tells Options.Progress that a fix is proved in a smaller setting.
+func (x *spender) showProof(property string, setting smaller.Setting) {
+	if x.opts.Progress == nil {
+		return
+	}
+	w := watch{spender: x, step: effort.SmallerFixes.String(), spent: x.session.Spent}
+	p := w.progress(search.Progress{})
+	p.Proved = fmt.Sprintf("%q is proved for the fixed twin with %s, where the broken twin fails; larger settings follow", property, setting)
 	x.opts.Progress(p)
 }
 

@@ -25,7 +25,7 @@ func TestRandomEfforts(t *testing.T) {
 	t.Logf("%d properties were proved on a set; %d violations were found by a hunt, %d on a set and %d in a smaller setting; %d there changed no verdict",
 		c.proved.Load(), c.hunted.Load(), c.onSet.Load(), c.inSmaller.Load(), c.onlyInSmaller.Load())
 	t.Logf("%d proofs had a caveat", c.withCaveats.Load())
-	if n >= 1000 && !weakHash && min(c.proved.Load(), c.withCaveats.Load(), c.hunted.Load(), c.onSet.Load(), c.inSmaller.Load()) == 0 {
+	if n >= 1000 && !weakHash && min(c.proved.Load(), c.withCaveats.Load(), c.hunted.Load(), c.walked.Load(), c.faultless.Load(), c.onSet.Load(), c.inSmaller.Load()) == 0 {
 		t.Error("that is too few to show much")
 	}
 	// These settings have only lower budgets, so each of their violations is one of the system.
@@ -52,7 +52,7 @@ func looksForAStranger(seed uint64) model.Property {
 }
 
 // effortClaims counts what the steps have claimed.
-type effortClaims struct{ proved, withCaveats, hunted, onSet, inSmaller, onlyInSmaller atomic.Int64 }
+type effortClaims struct{ proved, withCaveats, hunted, walked, faultless, onSet, inSmaller, onlyInSmaller atomic.Int64 }
 
 func (c *effortClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 	sys, small := drawAny(seed)
@@ -76,11 +76,11 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 	}
 	want, verdict := verdictsOf(sys)
 	happens := reference(sys).Activities
-	for _, step := range []effort.Kind{effort.Hunting, effort.SymbolicSearch, effort.Skipping, effort.InOrder, effort.Sweep, effort.OnSet, effort.SmallerSearch, effort.BreadthFirst} {
+	for _, step := range []effort.Kind{effort.Hunting, effort.DirectWalks, effort.WithoutFaults, effort.SymbolicSearch, effort.Skipping, effort.InOrder, effort.Sweep, effort.OnSet, effort.SmallerSearch, effort.BreadthFirst} {
 		o := explorer.Options{Seed: seed}
 		work := int64(littleWork)
 		switch step {
-		case effort.Hunting:
+		case effort.Hunting, effort.DirectWalks:
 			work /= 12
 		case effort.BreadthFirst: // it is cut at any point
 			work = work/12 + rng.Int64N(work/12)
@@ -182,6 +182,7 @@ func (c *effortClaims) count(step effort.Kind, r *explorer.Report) {
 		map[effort.Kind]*atomic.Int64{
 			effort.Hunting: &c.hunted, effort.SymbolicSearch: &c.onSet, effort.Skipping: &c.onSet, effort.InOrder: &c.onSet,
 			effort.Sweep: &c.onSet, effort.OnSet: &c.onSet, effort.SmallerSearch: &c.inSmaller,
+			effort.DirectWalks: &c.walked, effort.WithoutFaults: &c.faultless,
 		}[step].Add(1)
 	} else if slices.ContainsFunc(r.Effort.Smaller, func(s explorer.SmallerSetting) bool { return len(s.Violated) > 0 }) {
 		c.onlyInSmaller.Add(1)

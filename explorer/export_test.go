@@ -86,7 +86,7 @@ func spenderWith(ctx context.Context, sys *model.System, o Options, unit search.
 		e.Tell(e.Slot(), verdict.Of(s, true))
 		return nil
 	}}
-	first.Weights[effort.AtAnything] = 1
+	first.Weights.Anything = 1
 	q.Strategies = slices.Insert(q.Strategies, 0, first)
 	return x, nil
 }

@@ -37,6 +37,9 @@ func withProgress(o explorer.Options, w io.Writer, test string) explorer.Options
 			next = firstProgress // the fixed twin has its own clock
 			return
 		}
+		if p.Proved != "" {
+			say(p.Proved)
+		}
 		// Otherwise the last line would be out of date for up to a minute. An effort has many such
 		// checks, so only the first ends a pause.
 		beginsLiveness := p.IsCheckingLiveness && !hasNamedLiveness && p.Elapsed >= firstProgress

@@ -2,6 +2,7 @@ package call
 
 import (
 	"errors"
+	"reflect"
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/choice"
@@ -11,6 +12,15 @@ import (
 
 // User code gets copies of states and messages. This file makes sure that they behave like their originals, or that there is a
 // MisuseError. The argument is in package canonical.
+
+// GetsCopies reports whether the handlers of an agent get copies of its states. Objects of a
+// library, and services, are always plain Go.
+func GetsCopies(n model.Node) bool {
+	_, isService := n.(interface {
+		ListOutcomes(model.Site, model.Local) []model.Outcome
+	})
+	return !isService && !n.StateType().Implements(reflect.TypeFor[model.Bound]())
+}
 
 // With returns codecs that keep the constants of ids.
 func (c Codecs) With(ids *canonical.Identities) Codecs {

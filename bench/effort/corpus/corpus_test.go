@@ -54,3 +54,17 @@ func TestALostResultFailsTheCheck(t *testing.T) {
 		}
 	}
 }
+
+func TestARowThatNeedsTheAllowanceIsKnown(t *testing.T) {
+	for r, want := range map[row]bool{
+		{name: "violated/a", passes: true, result: "violated   1.47  900 MB  rarity"}: true,
+		{name: "violated/a", passes: true, result: "violated   0.54  400 MB  rarity"}: false,
+		{name: "violated/a", result: "incomplete 3.01  675 MB"}:                       false,
+		{name: "sample/a", passes: true, result: "incomplete 1.30  512 MB"}:           false,
+		{name: "holds/sequencer", passes: true, result: "holds      1.90  512 MB"}:    false,
+	} {
+		if got := r.needsAllowance(1); got != want {
+			t.Errorf("%v: %v, want %v", r, got, want)
+		}
+	}
+}

@@ -32,6 +32,17 @@ func (r row) String() string {
 
 func (r row) isProved() bool { return strings.HasPrefix(r.result, string(explorer.Holds)) }
 
+// needsAllowance reports whether a test passes only because its aim lets it go on to three times
+// its effort. factor is that of the flag -effort.
+func (r row) needsAllowance(factor int) bool {
+	var verdict explorer.Verdict
+	var work float64
+	_, err := fmt.Sscan(r.result, &verdict, &work)
+	kind, _, _ := strings.Cut(r.name, "/")
+	isAimed := kind == "holds" || kind == "violated" || kind == "smaller"
+	return err == nil && r.passes && isAimed && work > float64(factor*max(1, largerEfforts[r.name]))
+}
+
 // parseRows reads a record. Its first paragraph is for people.
 func parseRows(record string) (rows []row, err error) {
 	_, table, _ := strings.Cut(strings.ReplaceAll(record, "\r", ""), "\n\n")

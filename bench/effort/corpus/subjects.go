@@ -41,6 +41,7 @@ import (
 // names returns those of all tests. Each begins with what its test wants: "holds/", "violated/",
 // "sample/" or "twins/". One that begins with "smaller/" wants a violation, which is much easier to
 // find in a smaller setting. One that begins with "part/" wants a proof in some smaller setting.
+// For "recall/", see recall.go.
 func names() []string {
 	all := slices.Concat(slices.Collect(maps.Keys(cases())), slices.Collect(maps.Keys(pairs())))
 	slices.Sort(all)
@@ -59,6 +60,7 @@ func cases() map[string]scenario.Case {
 	add("holds/", scenario.Want{Verdict: explorer.Holds}, correct())
 	add("violated/", scenario.Want{Verdict: explorer.Violated}, broken())
 	add("smaller/", scenario.Want{Verdict: explorer.Violated}, oversized())
+	add("recall/", scenario.Want{}, mistaken())
 	add("sample/", scenario.Want{NoViolation: true}, unproved())
 	add("part/", provesPart("one leader", "terms", 2), map[string]explorer.Twin{"reconfig": variant(&reconfig.Algorithm, 1)})
 	return all

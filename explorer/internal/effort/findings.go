@@ -96,8 +96,13 @@ func (e *Effort) Confirm(t *Turn, script hunt.Script) error {
 	if err != nil {
 		return err
 	}
+	e.learnFromPath(t, s)
+	return nil
+}
+
+// learnFromPath adds the findings of a search that has followed a script in the system.
+func (e *Effort) learnFromPath(t *Turn, s *search.Search) {
 	slot := e.Slot()
 	e.learn(slot, s, t.step)
 	e.slots[slot].Sample = verdict.Sample{Runs: e.slots[slot].Sample.Runs} // its moves were not chosen at random
-	return nil
 }

@@ -8,7 +8,7 @@ import (
 
 // Fixed weights dilute the one search that can finish. So once a search has won in a smaller
 // setting, the other provers give most of their slices away: to that search, or to the ladder while
-// a smaller setting is cheaper. Hunts give nothing, and so keep their share.
+// a smaller setting is cheaper. Hunts give only to the direct walks, so the two keep their share.
 
 // method is a search that can prove a system.
 type method struct {
@@ -48,14 +48,18 @@ func (e *Effort) lead() *climber {
 	return nil
 }
 
-// receiver returns the strategy that gets the next slice of another, which can be the same.
-func (e *Effort) receiver(t *Turn) *Turn {
+// receiver returns the strategy that gets the next slice of another, which can be the same. Only
+// the strategies of a loop are running.
+func (e *Effort) receiver(t *Turn, among loop) *Turn {
+	if t.kind == Hunting {
+		return e.huntsOrWalks(t)
+	}
 	expected, lead := e.expected, e.lead()
 	if lead != nil {
 		expected = lead.winner
 	}
 	to := e.favourite(expected)
-	if lead != nil && lead.precedes() {
+	if lead != nil && among.has(lead.turn) && lead.precedes() {
 		to = lead.turn
 	}
 	own := t.work - t.received - ownWork.Of(t.Unit)

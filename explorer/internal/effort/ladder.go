@@ -93,7 +93,7 @@ func (e *Effort) climb(c *climber) (err error) {
 		c.addWhole()
 		next, price := c.ladder.Next(starts...)
 		forecaster := c.ladder.Forecaster()
-		c.price, c.ofWhole = price, forecaster.Of(nil).Work
+		c.price, c.ofWhole = price, forecaster.Of(smaller.Whole()).Work
 		switch {
 		case next != nil:
 			forecast := min(forecaster.Of(next.Setting).Work, float64(search.Unlimited))
@@ -120,7 +120,7 @@ func (c *climber) precedes() bool {
 // addWhole tells the ladder how far the system itself was searched.
 func (c *climber) addWhole() {
 	e := c.effort
-	c.setCost(c.ladder.Rung(nil), e.furthest(c.winner, c.last))
+	c.setCost(c.ladder.Rung(smaller.Whole()), e.furthest(c.winner, c.last))
 	hasGivenUp := c.winner != nil && e.favourite(c.winner) == nil
 	c.hasFailedWhole = hasGivenUp || e.session.hasDropped
 }

@@ -1,7 +1,6 @@
 package effort
 
 import (
-	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -24,6 +23,9 @@ type Remedy struct {
 	Lowered smaller.Setting
 
 	Forecast *Forecast // nil if none is within reach
+
+	// Lower names the values that are worth lowering if there is no forecast, the best first.
+	Lower []string
 
 	isOfObserver bool // Growing is in the observer's state
 }
@@ -60,57 +62,18 @@ func (e *Effort) findRemedy() *Remedy {
 		}
 		e.add(verdict.Findings{Obstacles: []verdict.Obstacle{{Kind: verdict.Unbounded, Text: text, IsOfSystem: true}}})
 	}
-	if r.isEndless() {
-		return new(e.withLimits(r, space))
-	}
-	if lead := e.lead(); lead != nil {
-		lead.addStep(&r, space)
+	a := advisor{effort: e, lead: e.lead(), space: space, open: open}
+	switch {
+	case r.isEndless():
+		r = e.withLimits(r, space)
+		r.Lowered = a.raise(r.Lowered)
+	case a.lead != nil:
+		a.addStep(&r)
+		if len(e.found.Smaller) > 0 {
+			r.Lower = a.valuesToLower()
+		}
 	}
 	return &r
-}
-
-// addStep adds the best step whose forecast is within reach, and likely to be enough: the system
-// itself, or else the largest of the settings that lack least.
-func (c *climber) addStep(r *Remedy, space *smaller.Space) {
-	e, forecaster := c.effort, c.ladder.Forecaster()
-	steps := slices.DeleteFunc(c.ladder.Frontier(), func(r smaller.Rung) bool { return !c.Counts(r.Setting) })
-	slices.SortStableFunc(steps, func(a, b smaller.Rung) int {
-		return cmp.Or(cmp.Compare(a.Lacks, b.Lacks), cmp.Compare(forecaster.Of(b.Setting).Work, forecaster.Of(a.Setting).Work))
-	})
-	for _, step := range slices.Insert(steps, 0, smaller.Rung{}) {
-		f, isWhole := forecaster.Of(step.Setting), len(step.Setting) == 0
-		amount := math.Ceil(f.Work * withOthers / float64(e.session.Unit))
-		isInReach := amount > 0 && amount*float64(e.session.Unit) <= reachOfWork*float64(e.Work) && f.Memory <= reachOfMemory
-		isLikely := f.Most*withOthers <= AimedLimit*amount*float64(e.session.Unit)
-		isRefuted := isWhole && c.hasFailedWhole
-		if !isInReach || !isLikely || isRefuted || space.Check(step.Setting) != nil {
-			continue
-		}
-		r.Forecast = &Forecast{Effort: int(amount), Memory: int64(f.Memory)}
-		if !isWhole {
-			r.Lowered = step.Setting
-		} else if e.Limit > e.Work { // this amount has just failed
-			r.Forecast.Effort = max(r.Forecast.Effort, int(e.Work/e.session.Unit)+1)
-		}
-		r.Forecast.Properties = c.propertiesOf(step)
-		return
-	}
-}
-
-// propertiesOf returns Forecast.Properties. A sometimes property is left out if the setting may not
-// reach it, because that would be a violation.
-func (c *climber) propertiesOf(step smaller.Rung) (names []string) {
-	e := c.effort
-	for _, p := range c.Properties {
-		isReached := step.Lacks == 0 && e.found.Properties[p.Name].IsReached
-		if isProvable(p) || isReached || len(step.Setting) == 0 {
-			names = append(names, p.Name)
-		}
-	}
-	if len(names) == len(e.Properties) {
-		return nil
-	}
-	return names
 }
 
 // pump looks for what grows in a setting. Its work is not part of the effort.

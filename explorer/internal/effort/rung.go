@@ -1,7 +1,6 @@
 package effort
 
 import (
-	"math"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
@@ -93,7 +92,8 @@ func (e *Effort) furthest(expected ...*method) (most win) {
 // giveHeadStart lets a method begin in place of the search breadth first. It can be nil.
 func (e *Effort) giveHeadStart(m *method) {
 	if first := e.favourite(m); first != nil {
-		e.loop.turns[0].after, first.after = e.HeadStart, 0
+		e.turnOf(BreadthFirst).after = e.HeadStart
+		first.after = 0
 	}
 }
 
@@ -105,9 +105,9 @@ func (c *climber) conclude(r *rung) error {
 	name, path, isViolated := a.Findings.Violation(r.properties)
 	switch {
 	case IsHang(err):
-		r.IsLost = true
-	case err != nil: // it is like a setting that the algorithm refuses
-		r.HasEnded, r.Work, r.Lacks = true, 0, math.MaxInt
+		r.Status = smaller.Lost
+	case err != nil:
+		r.Status = smaller.Refused
 	case !isViolated:
 		c.measure(r, inner.won, e.describe(&r.result, r.properties, a))
 	default:
@@ -118,10 +118,10 @@ func (c *climber) conclude(r *rung) error {
 			r.addViolated(name)
 		}
 		r.properties, r.Work = Without(r.properties, name), 0
-		r.HasEnded = name == search.NoPanic || len(r.properties) == 0 || e.found.IsViolated()
-		if !r.HasEnded {
-			return nil
+		if name != search.NoPanic && len(r.properties) > 0 && !e.found.IsViolated() {
+			return nil // a new effort searches for the others
 		}
+		r.Status = smaller.Violated
 	}
 	c.open = slices.DeleteFunc(c.open, func(other *rung) bool { return other == r })
 	c.close(r)
@@ -131,10 +131,10 @@ func (c *climber) conclude(r *rung) error {
 // measure records the cost of a rung without a violation.
 func (c *climber) measure(r *rung, won win, hasEnded bool) {
 	if !hasEnded { // all its searches have given up, such as for lack of memory
-		r.IsLost = true
+		r.Status = smaller.Lost
 		return
 	}
-	r.HasEnded = true
+	r.Status = smaller.Measured
 	c.setCost(r.Rung, won)
 	r.Lacks = len(r.result.LacksFaults) + len(r.result.Unreached)
 	r.result.Winner, r.result.Work, r.result.Memory = won.kind.String(), won.work, won.memory
@@ -158,7 +158,7 @@ func (c *climber) close(r *rung) {
 			c.effort.describe(&r.result, r.properties, a)
 		}
 	}
-	if r.HasEnded || r.result.Holds != nil || r.result.Violated != nil {
+	if r.HasEnded() || r.result.Holds != nil || r.result.Violated != nil {
 		c.effort.add(verdict.Findings{Smaller: []verdict.Smaller{r.result}})
 	}
 }
@@ -183,6 +183,7 @@ func (e *Effort) describe(result *verdict.Smaller, properties []model.Property, 
 	if proof := a.Findings.Proof; d.UsesProof {
 		result.States, result.Activities = proof.Counts.States, proof.Activities
 		result.Assumptions = append(result.Assumptions, proof.Assumptions...)
+		result.Covered, result.Unlimited = proof.Covers, proof.Unlimited
 	}
 	for _, r := range d.Properties {
 		isSometimes := r.Kind == model.KindSometimes

@@ -7,6 +7,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/call"
 )
 
@@ -22,6 +23,27 @@ const (
 	seemsFinite
 	seemsEndless
 )
+
+// seemsToGrow is the text of the obstacle that such a guess is.
+const seemsToGrow = "no proof has ended, and random walks suggest that a value grows without limit, which is only a guess"
+
+// isWorthProving guesses the size of an attempt, in its search, whose agents have started. One that
+// seems endless yields to the next. The guess can be wrong, so the last one runs, with a lower share.
+func (e *Effort) isWorthProving(t *Turn, a *attempt, s *search.Search) (bool, error) {
+	guess, err := guessSize(s)
+	if guess != seemsEndless {
+		return guess == seemsFinite, err
+	}
+	if !a.with.canBeLarger() {
+		e.addObstacle(a, verdict.Obstacle{Kind: verdict.SeemsUnbounded, Text: seemsToGrow})
+	}
+	if a.with.addsPaths() {
+		return false, nil
+	}
+	t.setWeight(ifEndless*t.weight, t.progress())
+	t.isExtra = false // or each endless system would take longer
+	return true, nil
+}
 
 // guessSizeOf makes such walks in the system of a task.
 func guessSizeOf(t *Turn, task Task) (guess size, err error) {

@@ -8,6 +8,8 @@ const (
 	BreadthFirst Kind = iota
 	Hunting
 	LongWalks
+	DirectWalks
+	WithoutFaults
 	SymbolicSearch
 	Skipping
 	InOrder
@@ -26,7 +28,7 @@ func (k Kind) String() string {
 		BreadthFirst: "breadth first", Hunting: "hunting", LongWalks: "long walks", SymbolicSearch: "symbolic search",
 		Skipping: "skipping messages", InOrder: "symbolic search in order", Sweep: "sweep", OnSet: "on a set",
 		SmallerSearch: "smaller settings", OtherTwin: "a path of the other twin", SmallerFailures: "smaller failures",
-		SmallerFixes: "smaller settings",
+		SmallerFixes: "smaller settings", DirectWalks: "direct walks", WithoutFaults: "without faults",
 	}[k]
 }
 
@@ -74,5 +76,7 @@ func Strategies() []Strategy {
 		{Kind: Sweep, Weights: weights[Sweep], Run: (*Effort).proveBySweep, After: beforeSweep},
 		NewStrategy(OnSet, (*Effort).proveExplicitly),
 		NewStrategy(SmallerSearch, (*Effort).searchSmaller),
+		NewStrategy(DirectWalks, (*Effort).walkDirectly),
+		NewStrategy(WithoutFaults, (*Effort).searchWithoutFaults),
 	}
 }

@@ -63,7 +63,7 @@ func (c *Continuation) start() {
 	isSweep := func(s effort.Strategy) bool { return s.Kind == effort.Sweep }
 	c.sweep = new(q.Strategies[slices.IndexFunc(q.Strategies, isSweep)])
 	// The messages pile up for these strategies as they do for the search, even if they are skipped.
-	inVain := []effort.Kind{effort.BreadthFirst, effort.InOrder, effort.Skipping}
+	inVain := []effort.Kind{effort.BreadthFirst, effort.WithoutFaults, effort.InOrder, effort.Skipping}
 	q.Strategies = slices.DeleteFunc(q.Strategies, func(s effort.Strategy) bool { return slices.Contains(inVain, s.Kind) || isSweep(s) })
 	c.effort, c.unit = x.Begin(q), x.Unit
 	c.slot = c.effort.Slot()

@@ -1,7 +1,8 @@
 // Package hunt looks for violations in systems that are too large for a complete search. It proves nothing.
 //
 // No single order of search finds most bugs, so Hunt divides its work among several, each in a file of its own.
-// Long makes ever longer walks, and Random plain ones. Follow repeats a path that was found in another system.
+// Long makes ever longer walks, and Random plain ones. Propose walks without a table. Follow repeats
+// a path that was found in that way, or in another system.
 package hunt
 
 import (

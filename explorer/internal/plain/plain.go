@@ -15,7 +15,6 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
-	"reflect"
 	"slices"
 	"time"
 
@@ -99,7 +98,7 @@ type sampler struct {
 // violation that a search could find, too: that would be beyond the limits which the user has set.
 // An *Error means that user code is not pure, or does not return.
 func Sample(ctx context.Context, sys *model.System, o Options) (Result, error) {
-	if !slices.ContainsFunc(sys.Agents, getsCopies) {
+	if !slices.ContainsFunc(sys.Agents, call.GetsCopies) {
 		return Result{}, nil
 	}
 	caller, err := call.New(sys, o.HandlerTime)
@@ -127,14 +126,6 @@ func Sample(ctx context.Context, sys *model.System, o Options) (Result, error) {
 		return Result{}, &Error{err, s.current.steps()}
 	}
 	return result, nil
-}
-
-// getsCopies reports whether the handlers of an agent get copies of its states. Objects of a library, and services, are always plain Go.
-func getsCopies(n model.Node) bool {
-	_, isService := n.(interface {
-		ListOutcomes(model.Site, model.Local) []model.Outcome
-	})
-	return !isService && !n.StateType().Implements(reflect.TypeFor[model.Bound]())
 }
 
 func (s *sampler) sample(o Options) (Result, error) {

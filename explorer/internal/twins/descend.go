@@ -150,6 +150,9 @@ func (c *check) try(t *effort.Turn, setting smaller.Setting, script hunt.Script,
 		if err == nil {
 			found, fails = c.failureIn(a.Shown, setting)
 		}
+		if !fails {
+			c.passed = append(c.passed, setting)
+		}
 	}
 	if err != nil || !fails {
 		return failure{}, false, fatal(err)

@@ -131,6 +131,10 @@ type Smaller struct {
 	Holds    []string // the properties that hold and have had something to check, except for sometimes properties
 	Violated []string // those whose violations are none in the system
 
+	// The properties that hold with any number of some faults; see Proof.
+	Covered   []string
+	Unlimited []model.Budget
+
 	// What happens in the system, but not here.
 	LacksFaults []model.Fault
 	IdleTimers  []string // their names
@@ -167,6 +171,19 @@ func (d *Direct) Violation(properties []model.Property) (name string, path hunt.
 		return search.NoPanic, *d.Panic, true
 	}
 	return "", hunt.Script{}, false
+}
+
+// WithViolationsOf returns the findings with the violations of others in place of their own.
+func (f Findings) WithViolationsOf(other Findings) Findings {
+	f.Panic = other.Panic
+	f.Properties = maps.Clone(f.Properties)
+	for name, p := range f.Properties { //tidy:unordered each has its own entry
+		if q := other.Properties[name]; p.IsViolated || q.IsViolated {
+			p.IsViolated, p.Path = q.IsViolated, q.Path
+			f.Properties[name] = p
+		}
+	}
+	return f
 }
 
 // IsViolated reports whether a search of the system has found a violation.

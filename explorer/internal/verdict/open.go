@@ -26,9 +26,10 @@ type ObstacleKind int
 
 // The kinds. A later one says more.
 const (
-	TooLarge  ObstacleKind = iota
-	Uncovered              // by the proof that would cope with the size
-	Unbounded
+	TooLarge       ObstacleKind = iota
+	Uncovered                   // by the proof that would cope with the size
+	SeemsUnbounded              // to random walks
+	Unbounded                   // a path raises a value again and again
 )
 
 // WhyOpen returns a clause that says what has stopped the most promising proof of a property that an effort has not decided.
@@ -83,7 +84,7 @@ func (s Spurious) dooms(o Obstacle) bool {
 // most relaxed one, and so the smallest. But a relaxation can make a finite system endless.
 func mostTelling(obstacles []Obstacle) Obstacle {
 	if slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.Relaxations == nil }) {
-		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.Kind == Unbounded && o.Relaxations != nil })
+		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.Kind == SeemsUnbounded && o.Relaxations != nil })
 	}
 	return slices.MaxFunc(obstacles, func(a, b Obstacle) int { return int(a.Kind - b.Kind) })
 }

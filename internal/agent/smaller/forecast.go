@@ -46,11 +46,11 @@ type Forecast struct {
 // Forecaster returns one for the results so far.
 func (l *Ladder) Forecaster() *Forecaster {
 	f := &Forecaster{ladder: l, factors: map[string][]Factor{}}
-	measured := slices.DeleteFunc(slices.Clone(l.rungs), func(r *Rung) bool { return r.Work == 0 })
+	measured := slices.DeleteFunc(slices.Clone(l.rungs), func(r *Rung) bool { return !r.hasCost() })
 	slices.SortStableFunc(measured, func(a, b *Rung) int { return cmp.Compare(a.Work, b.Work) })
 	for _, high := range measured {
 		for _, low := range measured {
-			if low.HasEnded && high.Setting.Includes(low.Setting) {
+			if low.HasEnded() && high.Setting.Includes(low.Setting) {
 				f.learn(low, high)
 			}
 		}
@@ -66,10 +66,10 @@ func (f *Forecaster) learn(low, high *Rung) {
 	}
 	a := differing[0]
 	found := Factor{
-		Name: a.name, From: a.in(low.Setting), To: a.in(high.Setting), IsAtLeast: !high.HasEnded,
+		Name: a.name, From: a.in(low.Setting), To: a.in(high.Setting), IsAtLeast: !high.HasEnded(),
 		Work: float64(high.Work) / float64(low.Work),
 	}
-	if high.HasEnded || found.Work > f.factor(a.name, found.From).scale(a, found.From, found.To) {
+	if high.HasEnded() || found.Work > f.factor(a.name, found.From).scale(a, found.From, found.To) {
 		f.factors[a.name] = append(f.factors[a.name], found)
 	}
 }
@@ -118,14 +118,14 @@ func (f *Forecaster) Of(setting Setting) (forecast Forecast) {
 	for _, r := range f.ladder.rungs {
 		isSame := maps.Equal(r.Setting, setting)
 		switch {
-		case r.IsLost && setting.Includes(r.Setting):
+		case r.Status == Lost && setting.Includes(r.Setting):
 			return Forecast{Work: math.Inf(1), Most: math.Inf(1)}
-		case r.Work == 0 || !setting.Includes(r.Setting):
-		case r.HasEnded && isSame:
+		case !r.hasCost() || !setting.Includes(r.Setting):
+		case r.HasEnded() && isSame:
 			return Forecast{Work: float64(r.Work), Most: float64(r.Work), Memory: float64(r.Memory), IsMeasured: true}
-		case r.HasEnded && r.isBetterBase(base):
+		case r.HasEnded() && r.isBetterBase(base):
 			base = *r
-		case !r.HasEnded:
+		case !r.HasEnded():
 			least = max(least, f.above(*r, setting).Work)
 			if r.Work > furthest.Work {
 				furthest = *r
@@ -133,7 +133,7 @@ func (f *Forecaster) Of(setting Setting) (forecast Forecast) {
 		}
 	}
 	forecast.Most = math.Inf(1)
-	if base.HasEnded {
+	if base.HasEnded() {
 		forecast = f.above(base, setting)
 	}
 	isOverrun := least > forecast.Work
@@ -151,7 +151,7 @@ func (f *Forecaster) Of(setting Setting) (forecast Forecast) {
 // isBetterBase reports whether a rung is larger than another or, if neither includes the other,
 // costlier.
 func (r *Rung) isBetterBase(other Rung) bool {
-	if !other.HasEnded || r.Setting.Includes(other.Setting) {
+	if !other.HasEnded() || r.Setting.Includes(other.Setting) {
 		return true
 	}
 	return r.Work >= other.Work && !other.Setting.Includes(r.Setting)
@@ -195,8 +195,8 @@ func (f *Forecaster) Factors(least float64) (factors []Factor) {
 func (l *Ladder) Frontier() (higher []Rung) {
 	for _, r := range l.largestEnded() {
 		for _, a := range l.space.axes {
-			next := l.above(r.Setting, a)
-			if next == nil || r.Work == 0 {
+			next, exists := l.above(r.Setting, a)
+			if !exists || r.Status != Measured {
 				continue
 			}
 			settings := []Setting{next}
@@ -204,7 +204,7 @@ func (l *Ladder) Frontier() (higher []Rung) {
 				settings = append(settings, a.with(r.Setting, value))
 			}
 			for _, s := range settings {
-				if len(s) > 0 && !l.isPassed(s) {
+				if !s.IsWhole() && !l.isPassed(s) {
 					higher = append(higher, Rung{Setting: s, Lacks: r.Lacks})
 				}
 			}

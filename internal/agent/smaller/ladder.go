@@ -1,6 +1,7 @@
 package smaller
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -25,15 +26,40 @@ type Ladder struct {
 
 // Rung is a setting with the result of its searches so far.
 type Rung struct {
-	Setting  Setting
-	Spent    int64 // by all searches
-	HasEnded bool  // more searching would add nothing
-	IsLost   bool  // it cannot end, so no larger setting is tried
-	Lacks    int   // the number of things that happen in the system, but not here
+	Setting Setting
+	Status  Status
+	Spent   int64 // by all searches
+	Lacks   int   // if it is Measured, the number of things that happen in the system, but not here
 
-	// The cost of the search that has won or, until then, of the one that has got furthest. They
-	// are 0 if the result says nothing about the size of the setting, as after a violation.
+	// The cost of the search that has won or, while the rung is Open, of the one that has got
+	// furthest. They are 0 before any search.
 	Work, Memory int64
+}
+
+// Status says how the searches of a rung stand. Only Open can change.
+type Status int
+
+// The statuses.
+const (
+	Open     Status = iota // more work can decide more
+	Measured               // a search has ended, and its cost is that of the setting
+	Violated               // violations have left nothing to prove or to measure
+	Refused                // its search has returned an error, as if the algorithm refused the setting
+	Lost                   // no search can end, so no larger setting is tried
+)
+
+// HasEnded reports whether the ladder can go on above the rung.
+func (r *Rung) HasEnded() bool { return r.Status != Open && r.Status != Lost }
+
+// hasCost reports whether Work and Memory say something about the size of the setting.
+func (r *Rung) hasCost() bool { return r.Work > 0 && r.Status != Violated && r.Status != Refused }
+
+// lacksLess reports whether more is known to happen on a rung than on another. Both can be nil.
+func (r *Rung) lacksLess(other *Rung) bool {
+	if r == nil || other == nil || !r.HasEnded() || r.Status == Refused {
+		return false
+	}
+	return other.Status == Refused || r.Lacks < other.Lacks
 }
 
 // Start is the lowest setting of a chain.
@@ -42,7 +68,8 @@ type Start struct {
 	Rank    float64 // the factor by which it gets less than a chain with the rank 1
 }
 
-// chain is a sequence of ever larger settings.
+// chain is a sequence of ever larger settings. Its tip only rises, and is its start or a setting
+// that needs no search.
 type chain struct {
 	root, start Setting // root is the start that Next was given, on which this one builds
 	tip         Setting
@@ -120,7 +147,7 @@ func (l *Ladder) cheapestOf(chains []*chain, f *Forecaster) (best *chain, price 
 			paid = slices.DeleteFunc(slices.Clone(paid), func(r *Rung) bool { return !maps.Equal(r.Setting, to) })
 		}
 		own := c.rank * max(f.Of(to).Work, float64(spentOn(paid)))
-		if len(to) > 0 && own < price {
+		if !to.IsWhole() && own < price {
 			best, price = c, own
 		}
 	}
@@ -157,14 +184,11 @@ func (l *Ladder) arrange(starts []Start, f *Forecaster) {
 	for _, c := range kept {
 		targets = append(targets, l.advance(c, f))
 	}
-	var best Setting
-	for _, low := range l.lowestOpen(root, f) {
-		isBegun := slices.ContainsFunc(targets, low.Includes)
-		if len(low) > 0 && !isBegun && (best == nil || f.Of(low).Work < f.Of(best).Work) {
-			best = low
-		}
-	}
-	if best != nil {
+	unbegun := slices.DeleteFunc(l.lowestOpen(root, f), func(low Setting) bool {
+		return low.IsWhole() || slices.ContainsFunc(targets, low.Includes)
+	})
+	if len(unbegun) > 0 {
+		best := slices.MinFunc(unbegun, func(a, b Setting) int { return cmp.Compare(f.Of(a).Work, f.Of(b).Work) })
 		kept = append(kept, &chain{root: root, start: best, tip: best})
 	}
 	for i, c := range kept[len(starts):] {
@@ -175,7 +199,7 @@ func (l *Ladder) arrange(starts []Start, f *Forecaster) {
 
 // lowestOpen returns the smallest settings from a root upward that no ended search includes.
 func (l *Ladder) lowestOpen(root Setting, f *Forecaster) []Setting {
-	for len(root) > 0 && !l.canMake(root) {
+	for !root.IsWhole() && !l.canMake(root) {
 		root = l.step(root, f)
 	}
 	lowest := []Setting{root}
@@ -183,14 +207,17 @@ func (l *Ladder) lowestOpen(root Setting, f *Forecaster) []Setting {
 		var raised []Setting
 		for _, low := range lowest {
 			for _, a := range l.space.axes {
-				if r.Setting.Includes(low) {
-					raised = append(raised, l.above(a.with(low, a.in(r.Setting)), a))
+				if !r.Setting.Includes(low) {
+					break
+				}
+				if next, exists := l.above(a.with(low, a.in(r.Setting)), a); exists {
+					raised = append(raised, next)
 				}
 			}
 		}
 		lowest = slices.DeleteFunc(lowest, r.Setting.Includes)
 		for _, next := range raised {
-			if len(next) > 0 && !slices.ContainsFunc(lowest, next.Includes) {
+			if !next.IsWhole() && !slices.ContainsFunc(lowest, next.Includes) {
 				lowest = slices.DeleteFunc(lowest, func(other Setting) bool { return other.Includes(next) })
 				lowest = append(lowest, next)
 			}
@@ -200,7 +227,7 @@ func (l *Ladder) lowestOpen(root Setting, f *Forecaster) []Setting {
 }
 
 func (l *Ladder) largestEnded() []*Rung {
-	ended := slices.DeleteFunc(slices.Clone(l.rungs), func(r *Rung) bool { return !r.HasEnded })
+	ended := slices.DeleteFunc(slices.Clone(l.rungs), func(r *Rung) bool { return !r.HasEnded() })
 	return Largest(ended, func(r *Rung) Setting { return r.Setting })
 }
 
@@ -210,7 +237,7 @@ func (l *Ladder) advance(c *chain, f *Forecaster) Setting {
 	if !l.isPassed(c.tip) {
 		return c.tip
 	}
-	for len(c.tip) > 0 {
+	for !c.tip.IsWhole() {
 		to := l.step(c.tip, f)
 		if !l.isPassed(to) {
 			return to
@@ -222,7 +249,7 @@ func (l *Ladder) advance(c *chain, f *Forecaster) Setting {
 
 // isPassed reports whether a setting is invalid, or included in one whose search has ended.
 func (l *Ladder) isPassed(setting Setting) bool {
-	covers := func(r *Rung) bool { return r.HasEnded && r.Setting.Includes(setting) }
+	covers := func(r *Rung) bool { return r.HasEnded() && r.Setting.Includes(setting) }
 	return !l.canMake(setting) || slices.ContainsFunc(l.rungs, covers)
 }
 
@@ -230,19 +257,19 @@ func (l *Ladder) isPassed(setting Setting) bool {
 // a search for each would add up. If only the first is cheap, a value whose cost is unknown seems
 // free, and so is tried next.
 func (l *Ladder) step(from Setting, f *Forecaster) Setting {
-	to := l.cheapest(from, f, func(Forecast) bool { return true })
-	if to == nil { // several values must rise together
+	to, exists := l.cheapest(from, f, func(Forecast) bool { return true })
+	if !exists { // several values must rise together
 		i := slices.IndexFunc(l.space.axes, func(a axis) bool { return a.in(from) < a.top })
 		if i < 0 { // it lowers a value that only another twin can lower
-			return nil
+			return Whole()
 		}
 		return l.space.axes[i].with(from, l.space.axes[i].top)
 	}
 	most := cheapSteps * f.Of(from).Work
 	isCheap := func(cost Forecast) bool { return cost.IsMeasured && cost.Work <= most }
 	for isCheap(f.Of(to)) && !l.isPassed(to) {
-		further := l.cheapest(to, f, isCheap)
-		if len(further) == 0 { // the system itself is known to be large
+		further, exists := l.cheapest(to, f, isCheap)
+		if !exists || further.IsWhole() { // the system itself is known to be large
 			break
 		}
 		to = further
@@ -253,39 +280,38 @@ func (l *Ladder) step(from Setting, f *Forecaster) Setting {
 // cheapSteps is the factor up to which a chain takes several steps at once.
 const cheapSteps = 3
 
-// cheapest returns the best setting that is one step above another, and has an acceptable forecast,
-// or nil. One that is known to lack less comes first, because a proof without crashes says little
+// cheapest returns the best setting that is one step above another, and has an acceptable forecast.
+// One that is known to lack less comes first, because a proof without crashes says little
 // about a system with them.
-func (l *Ladder) cheapest(from Setting, f *Forecaster, accepts func(Forecast) bool) (best Setting) {
+func (l *Ladder) cheapest(from Setting, f *Forecaster, accepts func(Forecast) bool) (best Setting, exists bool) {
 	for _, a := range l.space.axes {
-		to := l.above(from, a)
-		if to == nil || !accepts(f.Of(to)) {
+		to, canRise := l.above(from, a)
+		if !canRise || !accepts(f.Of(to)) {
 			continue
 		}
-		was, is := l.find(from), l.find(to)
-		if was != nil && is != nil && is.HasEnded && is.Lacks < was.Lacks {
-			return to
+		if l.find(to).lacksLess(l.find(from)) {
+			return to, true
 		}
-		if best == nil || f.Of(to).Work < f.Of(best).Work {
-			best = to
+		if !exists || f.Of(to).Work < f.Of(best).Work {
+			best, exists = to, true
 		}
 	}
-	return best
+	return best, exists
 }
 
-// above returns the next valid setting on an axis, or nil. Rollbacks wait for all upgrades: with
+// above returns the next valid setting on an axis. Rollbacks wait for all upgrades: with
 // fewer, they seem to cost almost nothing.
-func (l *Ladder) above(from Setting, a axis) Setting {
+func (l *Ladder) above(from Setting, a axis) (_ Setting, exists bool) {
 	if _, lacksUpgrades := from[upgradesName]; lacksUpgrades && a.name == rollbacksName {
-		return nil
+		return from, false
 	}
 	for _, value := range append(slices.Clone(a.values), a.top) {
 		to := a.with(from, value)
 		if value > a.in(from) && l.canMake(to) {
-			return to
+			return to, true
 		}
 	}
-	return nil
+	return from, false
 }
 
 func (l *Ladder) canMake(setting Setting) bool {

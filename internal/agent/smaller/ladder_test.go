@@ -19,7 +19,7 @@ func climb(t *testing.T, total int64, result func(*model.System) (cost int64, la
 		if r == nil {
 			break
 		}
-		if len(r.Setting) == 0 || r.HasEnded || r.IsLost {
+		if len(r.Setting) == 0 || r.Status != Open {
 			t.Fatalf("the next rung is %+v", r)
 		}
 		sys, err := space.System(r.Setting)
@@ -27,11 +27,14 @@ func climb(t *testing.T, total int64, result func(*model.System) (cost int64, la
 			t.Fatal(err)
 		}
 		r.Work, r.Lacks = result(&sys)
-		r.HasEnded = r.Work >= 0 && r.Work <= total/3
-		r.IsLost, r.Work = !r.HasEnded, min(max(0, r.Work), total/3)
+		r.Status = Lost
+		if r.Work >= 0 && r.Work <= total/3 {
+			r.Status = Measured
+		}
+		r.Work = min(max(0, r.Work), total/3)
 		r.Spent, r.Memory = r.Work, 2*r.Work
 		left -= r.Spent
-		if r.HasEnded {
+		if r.HasEnded() {
 			ended = append(ended, r)
 		}
 	}
@@ -97,9 +100,9 @@ func TestALadderIncludesEverySettingThatFits(t *testing.T) {
 
 func TestAForecastFollowsFromTheCostliestPairs(t *testing.T) {
 	l := spaceOf(t, Sizes, func(*model.System) {}).Ladder(2)
-	add := func(servers, calls int, work int64, hasEnded bool) {
+	add := func(servers, calls int, work int64, status Status) {
 		r := l.Rung(Setting{"servers": servers, "calls": calls})
-		r.Work, r.Memory, r.HasEnded = work, 2*work, hasEnded
+		r.Work, r.Memory, r.Status = work, 2*work, status
 	}
 	check := func(servers, calls int, want Forecast) {
 		t.Helper()
@@ -108,13 +111,13 @@ func TestAForecastFollowsFromTheCostliestPairs(t *testing.T) {
 			t.Errorf("for %d servers and %d calls, the forecast is %+v, want %+v", servers, calls, got, want)
 		}
 	}
-	add(1, 1, 100, true)
-	add(2, 1, 400, true)
+	add(1, 1, 100, Measured)
+	add(2, 1, 400, Measured)
 	check(2, 2, Forecast{Work: 400, Memory: 800})
 	check(3, 1, Forecast{Work: 1070, Memory: 2139, IsMeasured: true}) // a further step costs less than 4
-	add(1, 2, 1000, false)
+	add(1, 2, 1000, Open)
 	check(2, 2, Forecast{Work: 4000, Memory: 8000})
-	add(1, 2, 2000, true)
+	add(1, 2, 2000, Measured)
 	check(2, 2, Forecast{Work: 8000, Memory: 16000, IsMeasured: true})
 	want := []Factor{{Name: "calls", From: 1, To: 2, Work: 20}}
 	if got := l.Forecaster().Factors(5); !slices.Equal(got, want) {
@@ -127,10 +130,10 @@ func TestAForecastTakesTheFactorOfItsOwnStep(t *testing.T) {
 	l := spaceOf(t, Sizes, func(*model.System) {}).Ladder(2)
 	for calls, work := range []int64{10, 100, 100} {
 		r := l.Rung(Setting{"servers": 1, "calls": calls + 1})
-		r.Work, r.HasEnded = work, true
+		r.Work, r.Status = work, Measured
 	}
 	r := l.Rung(Setting{"servers": 2, "calls": 1})
-	r.Work, r.HasEnded = 1000, true
+	r.Work, r.Status = 1000, Measured
 	if got := l.Forecaster().Of(Setting{"servers": 2, "calls": 3}); math.Round(got.Work) != 10_000 {
 		t.Errorf("the forecast is %+v", got)
 	}
@@ -141,7 +144,7 @@ func TestAnUnfinishedSearchRaisesTheForecastsAboveIt(t *testing.T) {
 	l := spaceOf(t, Sizes, func(*model.System) {}).Ladder(2)
 	for calls, work := range []int64{10, 50} {
 		r := l.Rung(Setting{"servers": 1, "calls": calls + 1, "max-crashes": 0})
-		r.Work, r.HasEnded = work, true
+		r.Work, r.Status = work, Measured
 	}
 	l.Rung(Setting{"servers": 2, "calls": 1}).Work = 1000
 	got := l.Forecaster().Of(Setting{"servers": 2, "calls": 2})

@@ -18,6 +18,12 @@ import (
 // "starts" for the number of agents that are started, or that of a budget after "max-".
 type Setting map[string]int
 
+// Whole returns the setting of the system itself. An empty or nil Setting never means anything else.
+func Whole() Setting { return Setting{} }
+
+// IsWhole reports whether no value is lowered.
+func (s Setting) IsWhole() bool { return len(s) == 0 }
+
 const (
 	agents        = "agents"
 	starts        = "starts"

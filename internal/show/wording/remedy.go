@@ -11,7 +11,10 @@ import (
 	"github.com/caulk-go/caulk/internal/show/knob"
 )
 
-const noForecast = "caulk has no forecast, so more effort may or may not help: "
+const (
+	noForecast = "caulk has no forecast, so more effort may or may not help: "
+	noHope     = "more effort will probably not help: "
+)
 
 // remedy returns the next step after an effort without a proof, or "" if it has no remedy.
 func remedy(r *explorer.Report, reader Reader) string {
@@ -36,8 +39,14 @@ func remedy(r *explorer.Report, reader Reader) string {
 		return forecast(found) + ": " + proveLowered(r, reader)
 	case found.Lowered != nil: // an earlier release has stored the report
 		return "to extend the proof to a larger setting, " + proveLowered(r, reader)
-	case len(r.Effort.Factors) > 0:
-		return "more effort will probably not help: lower " + printable.Line(r.Effort.Factors[0].Name)
+	case found.Lower != nil && len(found.Lower) == 0:
+		return noForecast + "no smaller setting is known to tell more, so accept the proved ones or try a larger effort"
+	case found.Lower != nil && len(r.Effort.Factors) == 0:
+		return noForecast + "lower " + printable.Line(found.Lower[0])
+	case found.Lower != nil:
+		return noHope + "lower " + printable.Line(found.Lower[0])
+	case len(r.Effort.Factors) > 0: // an earlier release has stored the report
+		return noHope + "lower " + printable.Line(r.Effort.Factors[0].Name)
 	case reader.Reader == knob.Test && len(r.Effort.Smaller) == 0:
 		return noForecast + "give the case a model.Algorithm whose sizes have IsSize, so that smaller settings are proved"
 	}

@@ -1,0 +1,45 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/caulk-go/caulk/bench/effort/corpus/chainlog"
+	"github.com/caulk-go/caulk/bench/effort/corpus/shardmove"
+	"github.com/caulk-go/caulk/bench/effort/queue"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/scenario"
+)
+
+// The rows "recall/" measure what an effort misses in designs that were written as production code,
+// and not to show a bug.
+//
+// Tune on the queue. The designs chainlog and shardmove are set aside: whoever changes a search
+// should not read them, and should run them only at the end. Their tests show a path for each
+// mistake.
+
+// mustFind makes one effort without an aim, and so without the threefold allowance. Package scenario
+// would search a second time after a miss.
+func mustFind(t *testing.T, c scenario.Case) {
+	r, err := explorer.Explore(t.Context(), c.System, c.Options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	printResult(r)
+	if r.Violation == nil {
+		t.Error("the bug is missed")
+	}
+}
+
+func mistaken() map[string]explorer.Twin {
+	all := map[string]explorer.Twin{}
+	for _, bug := range queue.Bugs() {
+		all["queue/"+bug.Name] = with(&queue.Algorithm, bug.Params)
+	}
+	for _, m := range chainlog.Mistakes {
+		all["chainlog/"+string(m)] = explorer.Twin{System: chainlog.System(m)}
+	}
+	for _, m := range shardmove.Mistakes {
+		all["shardmove/"+string(m)] = explorer.Twin{System: shardmove.System(m)}
+	}
+	return all
+}

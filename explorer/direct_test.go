@@ -1,0 +1,132 @@
+package explorer_test
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/bench/effort/queue"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/model"
+)
+
+// scribe appends to a log that it also sends. It relies on the forms that caulk promises, and sends
+// in the order of a map. atEnd is called when its log is full.
+type scribe struct{ atEnd func() }
+
+type scribeState struct {
+	Self model.ID
+	Log  []model.ID
+	Seen map[model.ID]bool
+}
+
+const fullScribe = 12
+
+func (scribe) Fresh(self model.ID, all []model.ID, _ int) (scribeState, []model.Message[[]model.ID]) {
+	return scribeState{Self: self}, model.ToOthers(self, all, make([]model.ID, 0, 64))
+}
+
+func (a scribe) Receive(s scribeState, m model.Message[[]model.ID]) (_ scribeState, sent []model.Message[[]model.ID]) {
+	if len(m.Body) == fullScribe {
+		a.atEnd()
+		return s, nil
+	}
+	s.Seen = maps.Clone(s.Seen)
+	s.Seen[m.From] = true
+	if len(m.Body) < len(s.Log) {
+		return s, nil
+	}
+	s.Log = append(m.Body, s.Self)
+	for peer := range s.Seen {
+		sent = append(sent, model.Message[[]model.ID]{To: peer, Body: s.Log})
+	}
+	return s, sent
+}
+
+func (a scribe) system(check func(model.ID, scribeState) error) model.System {
+	n := model.Of(a)
+	return model.System{Name: "scribes", Agents: []model.Node{n, n, n}, Properties: []model.Property{model.EachAgent("p", check)}}
+}
+
+func endsWithItsOwn(id model.ID, s scribeState) error {
+	if len(s.Log) > 0 && s.Log[len(s.Log)-1] != id {
+		return errors.New("another agent has written to the array")
+	}
+	return nil
+}
+
+func walkDirectly(t *testing.T, sys model.System) *explorer.Report {
+	return spend(t, sys, explorer.Options{}, littleWork, only(effort.DirectWalks))
+}
+
+func TestDirectWalksGetPromisedValuesAndAreNoEvidence(t *testing.T) {
+	ends := 0
+	r := walkDirectly(t, scribe{func() { ends++ }}.system(endsWithItsOwn))
+	if e := r.Effort; r.Verdict != explorer.Incomplete || ends == 0 || e.Spent < 1 || e.SampledMoves > 0 {
+		t.Errorf("%s after %d full logs, with %+v", r.Verdict, ends, e)
+	}
+}
+
+func TestThePathOfADirectWalkIsShortAndAlwaysTheSame(t *testing.T) {
+	sys := scribe{func() {}}.system(func(_ model.ID, s scribeState) error {
+		if len(s.Log) == fullScribe {
+			return errors.New("full")
+		}
+		return nil
+	})
+	r := walkDirectly(t, sys)
+	if r.Violation == nil || r.Violation.Moves > fullScribe+3 || r.Effort.FoundBy != "direct walks" {
+		t.Fatalf("the violation is %+v", r.Violation)
+	}
+	for range 3 {
+		if got, want := render(t, walkDirectly(t, sys)), render(t, r); got != want {
+			t.Fatalf("the report is\n%s\nand was\n%s", got, want)
+		}
+	}
+}
+
+func TestADirectWalkMeetsAPanic(t *testing.T) {
+	r := walkDirectly(t, scribe{func() { panic("full") }}.system(endsWithItsOwn))
+	if r.Violation == nil || !strings.Contains(r.Violation.Reason, "full") {
+		t.Errorf("the violation is %+v", r.Violation)
+	}
+}
+
+func TestADirectWalkMeetsAHang(t *testing.T) {
+	sys := scribe{func() { <-t.Context().Done() }}.system(endsWithItsOwn)
+	o := explorer.Options{HandlerTime: 500 * time.Millisecond}
+	_, err := explorer.ExploreWithWork(t.Context(), sys, o, littleWork, only(effort.DirectWalks))
+	if !effort.IsHang(err) || !strings.Contains(err.Error(), "Receive") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestDirectWalksEndIfTheirProposalsFail(t *testing.T) {
+	sys := scribe{func() {}}.system(endsWithItsOwn)
+	sys.Properties = []model.Property{model.Always("p", func(v model.View) error {
+		if strings.HasPrefix(fmt.Sprintf("%T", v), "*direct.") {
+			return errors.New("only a walk sees this")
+		}
+		return nil
+	})}
+	if r := spend(t, sys, explorer.Options{}, 100*littleWork, only(effort.DirectWalks)); r.Violation != nil || r.Effort.Spent > 0.5 {
+		t.Errorf("%s after %v of the effort", r.Verdict, r.Effort.Spent)
+	}
+}
+
+func TestTheSearchWithoutFaultsFindsTheTenMovesOfTheQueue(t *testing.T) {
+	longtest.Require(t)
+	sys, err := queue.Algorithm.System(model.Config{Params: map[string]int{"fix": 2}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := spend(t, sys, explorer.Options{}, int64(effort.Unit), only(effort.WithoutFaults))
+	if r.Violation == nil || r.Violation.Moves != 10 {
+		t.Errorf("the violation is %+v", r.Violation)
+	}
+}

@@ -1,0 +1,159 @@
+package effort
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/model"
+)
+
+// advisor chooses the setting of a Remedy.
+type advisor struct {
+	effort *Effort
+	lead   *climber // or nil
+	space  *smaller.Space
+	open   []model.Property // that lack a proof
+}
+
+// tellsMore reports whether a proof in a setting would add to what the effort knows.
+func (a advisor) tellsMore(setting smaller.Setting) bool {
+	isUnproved := func(p model.Property) bool {
+		isWanted := a.lead == nil || slices.ContainsFunc(a.lead.Properties, func(q model.Property) bool { return q.Name == p.Name })
+		isProof := func(s verdict.Smaller) bool { return proves(s, p.Name, setting) }
+		return isWanted && !slices.ContainsFunc(a.effort.found.Smaller, isProof)
+	}
+	counts := a.lead == nil || a.lead.Counts(setting)
+	return counts && a.space.Check(setting) == nil && slices.ContainsFunc(a.open, isUnproved)
+}
+
+// proves reports whether the result of one setting includes a property in another.
+func proves(s verdict.Smaller, property string, setting smaller.Setting) bool {
+	covered := s.Lowered
+	if slices.Contains(s.Covered, property) {
+		covered = covered.WithAll(s.Unlimited)
+	}
+	return slices.Contains(s.Holds, property) && covered.Includes(setting)
+}
+
+// raise returns the lowest budgets from some upward that tell more. If it finds none, it returns nil.
+func (a advisor) raise(budgets smaller.Setting) smaller.Setting {
+	const most = 16 // twice the highest budget that a ladder tries
+	for range most {
+		if a.tellsMore(budgets) {
+			return budgets
+		}
+		for name := range budgets { //tidy:unordered each rises by itself
+			budgets[name]++
+		}
+	}
+	return nil
+}
+
+// steps returns the smaller settings that would tell more: first the largest of those that lack
+// least. None sets a size to 0, because a proof without a feature says nothing about its bugs. It
+// gives up the faults instead.
+func (a advisor) steps(f *smaller.Forecaster) []smaller.Rung {
+	steps := a.lead.ladder.Frontier()
+	for i, step := range steps {
+		if a.space.LacksFeature(step.Setting) {
+			steps[i] = smaller.Rung{Setting: a.space.WithoutFaults(a.space.WithFeatures(step.Setting)), Lacks: step.Lacks + 1}
+		}
+	}
+	steps = slices.DeleteFunc(steps, func(step smaller.Rung) bool {
+		_, err := a.space.System(step.Setting)
+		return err != nil || !a.tellsMore(step.Setting)
+	})
+	slices.SortStableFunc(steps, func(x, y smaller.Rung) int {
+		return cmp.Or(cmp.Compare(x.Lacks, y.Lacks), cmp.Compare(f.Of(y.Setting).Work, f.Of(x.Setting).Work))
+	})
+	return steps
+}
+
+// addStep adds the best step whose forecast is within reach, and likely to be enough. The system
+// itself comes first.
+func (a advisor) addStep(r *Remedy) {
+	e, forecaster := a.effort, a.lead.ladder.Forecaster()
+	unit := float64(e.session.Unit)
+	for _, step := range slices.Insert(a.steps(forecaster), 0, smaller.Rung{Setting: smaller.Whole()}) {
+		f, isWhole := forecaster.Of(step.Setting), step.Setting.IsWhole()
+		amount, memory := math.Ceil(f.Work*withOthers/unit), a.memoryOf(f)
+		isInReach := amount > 0 && amount*unit <= reachOfWork*float64(e.Work) && memory <= reachOfMemory
+		isLikely := f.Most*withOthers <= AimedLimit*amount*unit
+		isRefuted := isWhole && a.lead.hasFailedWhole
+		if !isInReach || !isLikely || isRefuted {
+			continue
+		}
+		r.Forecast = &Forecast{Effort: int(amount), Memory: int64(memory), Properties: a.lead.propertiesOf(step)}
+		if !isWhole {
+			r.Lowered = step.Setting
+		} else if e.Limit > e.Work { // this amount has just failed
+			r.Forecast.Effort = max(r.Forecast.Effort, int(e.Work/e.session.Unit)+1)
+		}
+		return
+	}
+}
+
+// memoryOf returns that of the whole process in a proof: the program, the winning search, and the
+// others, which are taken to hold as much for their work as all have done in this effort. The
+// resident memory would be more exact, but a report must be the same in each run.
+func (a advisor) memoryOf(f smaller.Forecast) float64 {
+	e := a.effort
+	var held int64
+	for _, t := range e.loop.turns {
+		held += t.memory
+	}
+	ofOthers := float64(e.HeadStart) + (withOthers-1)*f.Work
+	return ofProgram + f.Memory + withGarbage*float64(held)*ofOthers/float64(max(1, e.Spent()))
+}
+
+// valuesToLower returns Remedy.Lower. The costliest values come first, but a size that would become
+// 0 comes last.
+func (a advisor) valuesToLower() []string {
+	costs := map[string]float64{}
+	for _, f := range a.lead.ladder.Forecaster().Factors(0) {
+		costs[f.Name] = f.Work
+	}
+	axes := a.space.Axes()
+	slices.SortStableFunc(axes, func(x, y smaller.Axis) int { return cmp.Compare(costs[y.Name], costs[x.Name]) })
+	names, last := []string{}, []string{}
+	for _, axis := range axes {
+		lower := smaller.Setting{axis.Name: axis.Top - 1}
+		switch {
+		case !a.tellsMore(lower) || a.isFree(lower):
+		case a.space.LacksFeature(lower):
+			last = append(last, axis.Name)
+		default:
+			names = append(names, axis.Name)
+		}
+	}
+	return append(names, last...)
+}
+
+// isFree reports whether a setting lowers only faults that the costliest proof covers in any number.
+func (a advisor) isFree(setting smaller.Setting) bool {
+	results := a.effort.found.Smaller
+	if len(results) == 0 {
+		return false
+	}
+	costliest := slices.MaxFunc(results, func(x, y verdict.Smaller) int { return cmp.Compare(x.Work, y.Work) })
+	return setting.WithAll(costliest.Unlimited).IsWhole()
+}
+
+// propertiesOf returns Forecast.Properties. A sometimes property is left out if the setting may not
+// reach it, because that would be a violation.
+func (c *climber) propertiesOf(step smaller.Rung) (names []string) {
+	e := c.effort
+	for _, p := range c.Properties {
+		isReached := step.Lacks == 0 && e.found.Properties[p.Name].IsReached
+		if isProvable(p) || isReached || len(step.Setting) == 0 {
+			names = append(names, p.Name)
+		}
+	}
+	if len(names) == len(e.Properties) {
+		return nil
+	}
+	return names
+}

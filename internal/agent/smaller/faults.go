@@ -1,0 +1,50 @@
+package smaller
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/model"
+)
+
+// A size of 0 often removes a feature, with all its bugs. So faults are given up first.
+
+// isOfFault reports whether the axis is a budget that can be 0.
+func (a axis) isOfFault() bool {
+	return strings.HasPrefix(a.name, budgetPrefix) && slices.Contains(a.values, 0)
+}
+
+// WithoutFaults returns a setting in which all budgets of faults are 0.
+func (s *Space) WithoutFaults(setting Setting) Setting {
+	for _, a := range s.axes {
+		if a.isOfFault() {
+			setting = a.with(setting, 0)
+		}
+	}
+	return setting
+}
+
+// LacksFeature reports whether a setting lowers a size to 0.
+func (s *Space) LacksFeature(setting Setting) bool {
+	return !maps.Equal(s.WithFeatures(setting), setting)
+}
+
+// WithFeatures returns a setting in which each size that was lowered to 0 is 1.
+func (s *Space) WithFeatures(setting Setting) Setting {
+	for _, a := range s.axes {
+		if a.isSize && a.in(setting) == 0 {
+			setting = a.with(setting, 1)
+		}
+	}
+	return setting
+}
+
+// WithAll returns a setting that does not lower some budgets.
+func (s Setting) WithAll(budgets []model.Budget) Setting {
+	other := maps.Clone(s)
+	for _, b := range budgets {
+		delete(other, budgetPrefix+b.String())
+	}
+	return other
+}
