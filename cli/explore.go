@@ -177,6 +177,9 @@ func showProgress(c *command.Call, o *explorer.Options, advice string) *terminal
 		if progress.Broken != nil {
 			meter.Note("Note: " + wording.BrokenTwin(progress.Broken.Violation) + ".")
 		}
+		if progress.Proved != "" {
+			meter.Note("Note: " + printable.Line(progress.Proved) + ".")
+		}
 		if progress.Slow != "" {
 			meter.Note("Note: " + knob.Command.Own(progress.Slow) + ".")
 		}

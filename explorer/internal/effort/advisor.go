@@ -20,36 +20,40 @@ type advisor struct {
 
 // tellsMore reports whether a proof in a setting would add to what the effort knows.
 func (a advisor) tellsMore(setting smaller.Setting) bool {
-	isUnproved := func(p model.Property) bool {
+	isUndecided := func(p model.Property) bool {
 		isWanted := a.lead == nil || slices.ContainsFunc(a.lead.Properties, func(q model.Property) bool { return q.Name == p.Name })
-		isProof := func(s verdict.Smaller) bool { return proves(s, p.Name, setting) }
-		return isWanted && !slices.ContainsFunc(a.effort.found.Smaller, isProof)
+		isAnswer := func(s verdict.Smaller) bool { return decides(s, p.Name, setting) }
+		return isWanted && !slices.ContainsFunc(a.effort.found.Smaller, isAnswer)
 	}
 	counts := a.lead == nil || a.lead.Counts(setting)
-	return counts && a.space.Check(setting) == nil && slices.ContainsFunc(a.open, isUnproved)
+	return counts && a.space.Check(setting) == nil && slices.ContainsFunc(a.open, isUndecided)
 }
 
-// proves reports whether the result of one setting includes a property in another.
-func proves(s verdict.Smaller, property string, setting smaller.Setting) bool {
+// decides reports whether the result of one setting leaves nothing to learn about a property in
+// another. A search that has found nothing to check there would find nothing again.
+func decides(s verdict.Smaller, property string, setting smaller.Setting) bool {
 	covered := s.Lowered
 	if slices.Contains(s.Covered, property) {
 		covered = covered.WithAll(s.Unlimited)
 	}
-	return slices.Contains(s.Holds, property) && covered.Includes(setting)
+	isDecided := slices.Contains(s.Violated, property) || slices.ContainsFunc(s.Decision.Properties, func(r verdict.Result) bool {
+		return r.Name == property && r.Verdict != verdict.Incomplete
+	})
+	return isDecided && covered.Includes(setting)
 }
 
-// raise returns the lowest budgets from some upward that tell more. If it finds none, it returns nil.
-func (a advisor) raise(budgets smaller.Setting) smaller.Setting {
+// raise raises all budgets of a setting until it tells more, and reports whether it then does.
+func (a advisor) raise(budgets smaller.Setting) bool {
 	const most = 16 // twice the highest budget that a ladder tries
 	for range most {
 		if a.tellsMore(budgets) {
-			return budgets
+			return true
 		}
 		for name := range budgets { //tidy:unordered each rises by itself
 			budgets[name]++
 		}
 	}
-	return nil
+	return false
 }
 
 // steps returns the smaller settings that would tell more: first the largest of those that lack
@@ -89,7 +93,7 @@ func (a advisor) addStep(r *Remedy) {
 		r.Forecast = &Forecast{Effort: int(amount), Memory: int64(memory), Properties: a.lead.propertiesOf(step)}
 		if !isWhole {
 			r.Lowered = step.Setting
-		} else if e.Limit > e.Work { // this amount has just failed
+		} else if e.Limit > e.Work && e.Spent() >= e.Limit { // this amount has just failed
 			r.Forecast.Effort = max(r.Forecast.Effort, int(e.Work/e.session.Unit)+1)
 		}
 		return
@@ -103,14 +107,28 @@ func (a advisor) memoryOf(f smaller.Forecast) float64 {
 	e := a.effort
 	var held int64
 	for _, t := range e.loop.turns {
-		held += t.memory
+		if t.kind != Hunting { // how far one has got in the background depends on the workers
+			held += t.memory
+		}
 	}
 	ofOthers := float64(e.HeadStart) + (withOthers-1)*f.Work
 	return ofProgram + f.Memory + withGarbage*float64(held)*ofOthers/float64(max(1, e.Spent()))
 }
 
-// valuesToLower returns Remedy.Lower. The costliest values come first, but a size that would become
-// 0 comes last.
+// addLower adds the value to lower, once smaller settings have shown what that can give.
+func (a advisor) addLower(r *Remedy) {
+	if len(a.effort.found.Smaller) == 0 {
+		return
+	}
+	names := a.valuesToLower()
+	r.HasNothingToLower = len(names) == 0
+	if len(names) > 0 {
+		r.Lower = names[0]
+	}
+}
+
+// valuesToLower returns the names of those that are worth lowering. The costliest come first, but a
+// size that would become 0 comes last.
 func (a advisor) valuesToLower() []string {
 	costs := map[string]float64{}
 	for _, f := range a.lead.ladder.Forecaster().Factors(0) {
@@ -118,11 +136,11 @@ func (a advisor) valuesToLower() []string {
 	}
 	axes := a.space.Axes()
 	slices.SortStableFunc(axes, func(x, y smaller.Axis) int { return cmp.Compare(costs[y.Name], costs[x.Name]) })
-	names, last := []string{}, []string{}
+	var names, last []string
 	for _, axis := range axes {
-		lower := smaller.Setting{axis.Name: axis.Top - 1}
+		lower, exists := a.below(axis)
 		switch {
-		case !a.tellsMore(lower) || a.isFree(lower):
+		case !exists || !a.tellsMore(lower) || a.isFree(lower):
 		case a.space.LacksFeature(lower):
 			last = append(last, axis.Name)
 		default:
@@ -130,6 +148,21 @@ func (a advisor) valuesToLower() []string {
 		}
 	}
 	return append(names, last...)
+}
+
+// below returns the largest valid setting that lowers only one value. An algorithm can refuse some,
+// such as even ones.
+func (a advisor) below(axis smaller.Axis) (_ smaller.Setting, exists bool) {
+	const tries = 8
+	for value := axis.Top - 1; value >= max(axis.Least, axis.Top-tries); value-- {
+		lower := smaller.Setting{axis.Name: value}
+		_, err := a.space.System(lower)
+		isUnlimited := axis.Top == math.MaxInt // no budget is that high, but the user can choose any
+		if err == nil || isUnlimited {
+			return lower, true
+		}
+	}
+	return smaller.Whole(), false
 }
 
 // isFree reports whether a setting lowers only faults that the costliest proof covers in any number.

@@ -38,8 +38,8 @@ func (e *Effort) walkDirectly(t *Turn) error {
 			e.learnFromPath(t, s)
 			return nil
 		}
-		if proposal.HasHung { // the call still keeps a core busy
-			return nil
+		if proposal.Err != nil { // the call can still keep a core busy
+			return e.Excuse(t, proposal.Err)
 		}
 	}
 	return nil
@@ -54,4 +54,20 @@ func (e *Effort) huntsOrWalks(hunts *Turn) *Turn {
 		return hunts
 	}
 	return walks
+}
+
+// repayHunts gives the hunts the work of the other searches for violations in the system. A test
+// that wants a violation can rely on a hunt that needs nearly all of its allowance.
+func (e *Effort) repayHunts() {
+	hunts := e.turnOf(Hunting)
+	if hunts == nil {
+		return
+	}
+	until := hunts.work
+	for _, t := range e.loop.turns {
+		if t.kind == DirectWalks || t.kind == WithoutFaults {
+			until += t.work
+		}
+	}
+	e.run(loop{[]*Turn{hunts}}, func() bool { return hunts.work >= until })
 }

@@ -64,7 +64,10 @@ func (e *Effort) receiver(t *Turn, among loop) *Turn {
 	}
 	own := t.work - t.received - ownWork.Of(t.Unit)
 	hasGivenEnough := t.given+own >= own*search.Work(kept)
-	if to == nil || hasGivenEnough || !e.canGive(t) || t.StableCounts || e.found.Fails() {
+	// A sweep must first close its table. So it loses small settings to the symbolic search, and can
+	// still be the only one that proves a large one.
+	scalesBetter := t.kind == Sweep && to != nil && to.kind == SymbolicSearch
+	if to == nil || hasGivenEnough || scalesBetter || !e.canGive(t) || t.StableCounts || e.found.Fails() {
 		return t
 	}
 	return to

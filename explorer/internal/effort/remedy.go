@@ -24,8 +24,9 @@ type Remedy struct {
 
 	Forecast *Forecast // nil if none is within reach
 
-	// Lower names the values that are worth lowering if there is no forecast, the best first.
-	Lower []string
+	// See explorer.Remedy.
+	Lower             string
+	HasNothingToLower bool
 
 	isOfObserver bool // Growing is in the observer's state
 }
@@ -66,12 +67,13 @@ func (e *Effort) findRemedy() *Remedy {
 	switch {
 	case r.isEndless():
 		r = e.withLimits(r, space)
-		r.Lowered = a.raise(r.Lowered)
+		tellsMore := a.raise(r.Lowered)
+		if !tellsMore {
+			r.Lowered = nil // the system itself must change
+		}
 	case a.lead != nil:
 		a.addStep(&r)
-		if len(e.found.Smaller) > 0 {
-			r.Lower = a.valuesToLower()
-		}
+		a.addLower(&r)
 	}
 	return &r
 }

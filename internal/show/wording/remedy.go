@@ -39,12 +39,12 @@ func remedy(r *explorer.Report, reader Reader) string {
 		return forecast(found) + ": " + proveLowered(r, reader)
 	case found.Lowered != nil: // an earlier release has stored the report
 		return "to extend the proof to a larger setting, " + proveLowered(r, reader)
-	case found.Lower != nil && len(found.Lower) == 0:
+	case found.HasNothingToLower:
 		return noForecast + "no smaller setting is known to tell more, so accept the proved ones or try a larger effort"
-	case found.Lower != nil && len(r.Effort.Factors) == 0:
-		return noForecast + "lower " + printable.Line(found.Lower[0])
-	case found.Lower != nil:
-		return noHope + "lower " + printable.Line(found.Lower[0])
+	case found.Lower != "" && len(r.Effort.Factors) == 0:
+		return noForecast + "lower " + printable.Line(found.Lower)
+	case found.Lower != "":
+		return noHope + "lower " + printable.Line(found.Lower)
 	case len(r.Effort.Factors) > 0: // an earlier release has stored the report
 		return noHope + "lower " + printable.Line(r.Effort.Factors[0].Name)
 	case reader.Reader == knob.Test && len(r.Effort.Smaller) == 0:

@@ -1,6 +1,6 @@
 // Package normal gives a plain value the form that it would have after encoding and decoding, at a
-// fraction of the cost. An empty slice becomes nil, a nil map becomes empty, -0 becomes 0, and each
-// slice and map gets its own memory, without spare capacity.
+// fraction of the cost. An empty slice becomes nil, a nil map becomes empty, -0 becomes 0, a time
+// is in UTC, and each slice and map gets its own memory, without spare capacity.
 //
 // The next state of an agent shares most of its memory with the last one, so only what is new is
 // copied.
@@ -9,6 +9,7 @@ package normal
 import (
 	"math"
 	"reflect"
+	"time"
 	"unsafe"
 )
 
@@ -101,6 +102,8 @@ func (c *Copier) rewritePart(p *part, at, old unsafe.Pointer) (isEqual bool) {
 		dropSignOfZero(c, (*float32)(at))
 	case reflect.Float64:
 		dropSignOfZero(c, (*float64)(at))
+	case instant:
+		c.moveToUTC((*time.Time)(at))
 	case reflect.Slice:
 		return c.rewriteSlice(p, (*slice)(at), (*slice)(old))
 	case reflect.Map:
@@ -120,6 +123,15 @@ func haveSameBytes(at, old unsafe.Pointer, size uintptr) bool {
 func dropSignOfZero[F float32 | float64](c *Copier, x *F) {
 	if *x == 0 && math.Signbit(float64(*x)) {
 		*x = 0
+		c.writes++
+		c.reforms++
+	}
+}
+
+func (c *Copier) moveToUTC(t *time.Time) {
+	inUTC := t.UTC() // it has no monotonic reading either
+	if !haveSameBytes(unsafe.Pointer(t), unsafe.Pointer(&inUTC), unsafe.Sizeof(inUTC)) {
+		*t = inUTC
 		c.writes++
 		c.reforms++
 	}

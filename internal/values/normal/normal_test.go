@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/internal/values/clone"
@@ -21,13 +22,14 @@ type tree struct {
 	byName map[string]tree
 	next   *tree
 	boxed  any
+	at     time.Time
 }
 
 // vary returns a value with some other fields, as a handler does: the rest shares its memory.
 func vary(r *rand.Rand, v tree, depth int) tree {
 	for n := r.IntN(3); n > 0 && depth > 0; n-- {
 		inner := vary(r, tree{}, depth-1)
-		switch r.IntN(9) {
+		switch r.IntN(10) {
 		case 0:
 			v.small = int8(r.IntN(2))
 		case 1:
@@ -44,6 +46,8 @@ func vary(r *rand.Rand, v tree, depth int) tree {
 			v.next = &inner
 		case 7:
 			v.boxed = []any{inner, 1, []int{}, &inner}[r.IntN(4)]
+		case 8:
+			v.at = time.Unix(r.Int64N(2), 0).In(time.FixedZone("east", 3600))
 		default:
 			v = tree{small: v.small}
 		}

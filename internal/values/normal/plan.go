@@ -16,7 +16,13 @@ type plan struct {
 	spare  []variable // that are not in use
 }
 
-// part is a piece of a value. With the kind Invalid, it is only bytes.
+// The kinds of parts that package reflect does not have.
+const (
+	opaque  = reflect.UnsafePointer + 1 + iota // it is only bytes
+	instant                                    // a time.Time
+)
+
+// part is a piece of a value.
 type part struct {
 	kind         reflect.Kind
 	offset, size uintptr
@@ -70,8 +76,11 @@ func (c *Copier) planOf(t reflect.Type) *plan {
 func (c *Copier) addParts(p *plan, t reflect.Type, offset uintptr) {
 	own := part{kind: t.Kind(), offset: offset, size: t.Size(), typ: t}
 	isError := t.Kind() == reflect.Pointer && t.Implements(reflect.TypeFor[error]())
-	if isError || t == reflect.TypeFor[time.Time]() { // their addresses matter
-		own.kind = reflect.Invalid
+	switch {
+	case isError: // its address matters
+		own.kind = opaque
+	case t == reflect.TypeFor[time.Time]():
+		own.kind = instant
 	}
 	switch own.kind {
 	case reflect.Struct:
@@ -101,7 +110,7 @@ func (c *Copier) addPart(p *plan, next part) {
 	case reflect.Slice, reflect.Pointer:
 		next.elem = c.planOf(next.typ.Elem())
 		p.isFlat = false
-	case reflect.Interface, reflect.Float32, reflect.Float64:
+	case reflect.Interface, reflect.Float32, reflect.Float64, instant:
 		p.isFlat = false
 	}
 	p.parts = append(p.parts, next)
