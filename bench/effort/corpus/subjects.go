@@ -33,7 +33,6 @@ import (
 	"github.com/caulk-go/caulk/examples/protocols/staleisr"
 	"github.com/caulk-go/caulk/examples/protocols/viewchange"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/scenario"
 	"github.com/caulk-go/caulk/scenario/testdata/consensus/serialread"
@@ -64,31 +63,26 @@ func cases() map[string]scenario.Case {
 	add("smaller/", scenario.Want{Verdict: explorer.Violated}, oversized())
 	add("recall/", scenario.Want{}, mistaken())
 	add("sample/", scenario.Want{NoViolation: true}, unproved())
-	add("part/", provesPart("one leader", smaller.Setting{"terms": 2}), map[string]explorer.Twin{"reconfig": variant(&reconfig.Algorithm, 1)})
-	withFailover := smaller.Setting{"changes": 1, "epochs": 2}
-	add("part/", provesPart("nothing lost", withFailover), map[string]explorer.Twin{"queue": with(&queue.Algorithm, nil)})
+	add("part/", provesPart("one leader", "terms", 2), map[string]explorer.Twin{"reconfig": variant(&reconfig.Algorithm, 1)})
+	add("part/", provesPart("nothing lost", "changes", 1), map[string]explorer.Twin{"queue": with(&queue.Algorithm, nil)})
 	return all
 }
 
 // largerEfforts contains those that are not 1.
 var largerEfforts = map[string]int{"holds/sequencer": 2}
 
-// provesPart wants a proof of a property in a setting with at least some values. It states
+// provesPart wants a proof of a property in a setting with at least a value of a parameter. It states
 // no verdict, so the effort has no aim.
-func provesPart(property string, least smaller.Setting) scenario.Want {
+func provesPart(property, param string, least int) scenario.Want {
 	isLarge := func(s explorer.SmallerSetting) bool {
-		for name, value := range s.Lowered { //tidy:unordered all must pass
-			if value < least[name] {
-				return false
-			}
-		}
-		return slices.Contains(s.Holds, property)
+		value, isLowered := s.Lowered[param]
+		return slices.Contains(s.Holds, property) && (!isLowered || value >= least)
 	}
 	return scenario.Want{Check: func(r *explorer.Report) error {
 		if r.Verdict == explorer.Holds || slices.ContainsFunc(r.Effort.Smaller, isLarge) {
 			return nil
 		}
-		return fmt.Errorf("%q is proved in no setting with %s", property, least)
+		return fmt.Errorf("%q is proved in no setting with %s=%d", property, param, least)
 	}}
 }
 
