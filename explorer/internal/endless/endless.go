@@ -64,6 +64,7 @@ func (c *Continuation) start() {
 	c.sweep = new(q.Strategies[slices.IndexFunc(q.Strategies, isSweep)])
 	// The messages pile up for these strategies as they do for the search, even if they are skipped.
 	inVain := []effort.Kind{effort.BreadthFirst, effort.WithoutFaults, effort.InOrder, effort.Skipping}
+	inVain = append(inVain, effort.DirectWalks) // they keep each copy of a message by itself
 	q.Strategies = slices.DeleteFunc(q.Strategies, func(s effort.Strategy) bool { return slices.Contains(inVain, s.Kind) || isSweep(s) })
 	c.effort, c.unit = x.Begin(q), x.Unit
 	c.slot = c.effort.Slot()
