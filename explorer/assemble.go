@@ -108,7 +108,7 @@ func (r *reporter) decide() (violation *Violation, notes []string, err error) {
 		r.found = verdict.Of(r.Search, r.opts.Search != Random)
 		r.found.IsRandom = r.opts.Search == Random
 	}
-	r.decision = verdict.Decide(r.Sys.Model, checkedBy(r.Search), r.found)
+	r.decision = verdict.Decide(r.Sys.Model, r.Checker.Checked(), r.found)
 	if r.decision.IsByProof {
 		r.counts = r.found.Proof.Counts
 	}
@@ -124,7 +124,7 @@ func (r *reporter) decide() (violation *Violation, notes []string, err error) {
 	var sampled plainFindings
 	r.OutsideTime(func() { sampled, err = r.samplePlainGo() })
 	r.found = r.found.With(sampled.Findings)
-	r.decision = verdict.Decide(r.Sys.Model, checkedBy(r.Search), r.found)
+	r.decision = verdict.Decide(r.Sys.Model, r.Checker.Checked(), r.found)
 	return sampled.violation, sampled.notes, err
 }
 

@@ -43,7 +43,7 @@ func (r *reporter) samplePlainGo() (f plainFindings, err error) {
 		defer cancel()
 	}
 	sys := *r.Sys.Model
-	sys.Properties = checkedBy(r.Search)
+	sys.Properties = r.Checker.Checked()
 	found, err := plain.Sample(ctx, &sys, r.plainOptions())
 	if failed, ok := errors.AsType[*plain.Error](err); ok {
 		return f, &HandlerError{failed.Err, failed.Steps, &sys}

@@ -7,7 +7,7 @@ import (
 )
 
 // mostProposals ends the direct walks in a system that behaves differently in them, as one does
-// whose properties depend on the order of the messages in a bag.
+// whose observer depends on the order in which a handler has sent to different agents.
 const mostProposals = 3
 
 // walkDirectly is the strategy that makes the walks of package direct. It adds no finding but a
@@ -43,31 +43,4 @@ func (e *Effort) walkDirectly(t *Turn) error {
 		}
 	}
 	return nil
-}
-
-// huntsOrWalks returns the strategy that gets the next slice of the hunts. Where their table answers
-// nearly everything, a walk would only repeat its calls, which can be slow. So the walks get as much
-// work as the hunts have spent on filling it.
-func (e *Effort) huntsOrWalks(hunts *Turn) *Turn {
-	walks := e.turnOf(DirectWalks)
-	if walks == nil || walks.isOver || walks.work >= hunts.ofCalls {
-		return hunts
-	}
-	return walks
-}
-
-// repayHunts gives the hunts the work of the other searches for violations in the system. A test
-// that wants a violation can rely on a hunt that needs nearly all of its allowance.
-func (e *Effort) repayHunts() {
-	hunts := e.turnOf(Hunting)
-	if hunts == nil {
-		return
-	}
-	until := hunts.work
-	for _, t := range e.loop.turns {
-		if t.kind == DirectWalks || t.kind == WithoutFaults {
-			until += t.work
-		}
-	}
-	e.run(loop{[]*Turn{hunts}}, func() bool { return hunts.work >= until })
 }

@@ -8,7 +8,7 @@ import (
 
 // Fixed weights dilute the one search that can finish. So once a search has won in a smaller
 // setting, the other provers give most of their slices away: to that search, or to the ladder while
-// a smaller setting is cheaper. Hunts give only to the direct walks, so the two keep their share.
+// a smaller setting is cheaper. Hunts give only to other searches for violations.
 
 // method is a search that can prove a system.
 type method struct {
@@ -52,7 +52,7 @@ func (e *Effort) lead() *climber {
 // the strategies of a loop are running.
 func (e *Effort) receiver(t *Turn, among loop) *Turn {
 	if t.kind == Hunting {
-		return e.huntsOrWalks(t)
+		return e.receiverOfHunts(t)
 	}
 	expected, lead := e.expected, e.lead()
 	if lead != nil {
@@ -71,6 +71,21 @@ func (e *Effort) receiver(t *Turn, among loop) *Turn {
 		return t
 	}
 	return to
+}
+
+// receiverOfHunts returns the strategy that gets the next slice of the hunts. The search without
+// faults and the direct walks have no other slices, so they cost no proof.
+func (e *Effort) receiverOfHunts(hunts *Turn) *Turn {
+	isBelow := func(t *Turn, work search.Work) bool { return t != nil && !t.isOver && t.work < work }
+	if t := e.turnOf(WithoutFaults); isBelow(t, faultless.Of(hunts.paid())) {
+		return t
+	}
+	// Where the table of the hunts answers nearly everything, a walk would only repeat its calls,
+	// which can be slow. So the walks get as much work as the hunts have spent on filling it.
+	if t := e.turnOf(DirectWalks); isBelow(t, hunts.ofCalls) {
+		return t
+	}
+	return hunts
 }
 
 // canGive reports whether a strategy has no other job than a proof that another can make.

@@ -212,3 +212,11 @@ func (c *Checker) Forget() {
 		*p = Property{Property: p.Property, Undecided: p.Kind.Liveness(), ReadsNetwork: p.ReadsNetwork, Looks: p.Looks, loops: p.loops}
 	}
 }
+
+// Checked returns the properties as the system has them.
+func (c *Checker) Checked() (properties []model.Property) {
+	for i := range c.Properties {
+		properties = append(properties, c.Properties[i].Property)
+	}
+	return properties
+}

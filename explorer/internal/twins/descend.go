@@ -150,7 +150,7 @@ func (c *check) try(t *effort.Turn, setting smaller.Setting, script hunt.Script,
 		if err == nil {
 			found, fails = c.failureIn(a.Shown, setting)
 		}
-		if !fails {
+		if err == nil && !fails && a.Spent > 0 {
 			c.passed = append(c.passed, setting)
 		}
 	}

@@ -15,15 +15,11 @@ import (
 // shortenPaths gives a result the shortest known paths: in the setting of the bug, and in that of
 // the proof.
 func (c *check) shortenPaths(t *effort.Turn, bug *effort.Answer, proved failure, r *Result) error {
-	var checked []model.Property
-	for i := range bug.Shown.Checker.Properties {
-		checked = append(checked, bug.Shown.Checker.Properties[i].Property)
-	}
 	known := slices.Clone(c.failures)
 	if r.Proof != nil {
 		known = append(known, proved)
 	}
-	shortest, s, err := c.shortest(t, bug.Shown.Sys.Model, checked, c.failures[0], known)
+	shortest, s, err := c.shortest(t, bug.Shown.Sys.Model, bug.Shown.Checker.Checked(), c.failures[0], known)
 	if s != nil {
 		r.ShorterBug = new(*bug)
 		r.ShorterBug.Shown = s
