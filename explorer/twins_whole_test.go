@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/longtest"
@@ -87,4 +89,24 @@ func TestTwinsShowTheShortestPathThatTheyKnow(t *testing.T) {
 	if v := r.Broken.Violation; first != 20 || v.Moves != 9 || len(v.Path) != 9 {
 		t.Errorf("the first path has %d moves, and the reported one %d", first, v.Moves)
 	}
+}
+
+func TestTheWholeProofOfAFixLeavesTimeForTheSmallerOne(t *testing.T) {
+	longtest.Require(t)
+	const floors = 14_000
+	o := explorer.Options{Effort: 1, Aim: explorer.AimAtHolds, MaxTime: time.Hour, Progress: func(p explorer.Progress) {
+		if p.Proved != "" {
+			time.Sleep(21 * time.Minute)
+		}
+	}}
+	synctest.Test(t, func(t *testing.T) {
+		r, err := explorer.ExploreTwinsWith(t.Context(), tallTwin(t, floors, true), tallTwin(t, floors, false), o, 8*littleWork)
+		if err != nil {
+			t.Fatal(err)
+		}
+		hasNote := strings.Contains(strings.Join(r.Fixed.Notes, "\n"), "after a third of the time limit")
+		if r.Proof == nil || len(r.Proof.Lowered) == 0 || !hasNote {
+			t.Errorf("the proof is %+v, with the notes %q", r.Proof, r.Fixed.Notes)
+		}
+	})
 }
