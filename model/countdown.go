@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -46,7 +47,8 @@ func (c Countdown) String() string {
 // least ticks and at most ticks + System.Drift after its start. Countdowns that are due in the same tick
 // expire in any order. On a real network, runner.Config.Timer is the length of a tick.
 func Expiry[S, M any](name string, ticks int, of func(s *S) *Countdown, do func(s S) (S, []Message[M])) Action[S, M] {
-	e := &expiry{ticks, func(state any) *Countdown { return of(state.(*S)) }}
+	e := &expiry{ticks: ticks, of: func(state any) *Countdown { return of(state.(*S)) }}
+	e.entry = cmp.Or(reflect.ValueOf(do).Pointer(), reflect.ValueOf(of).Pointer())
 	a := Action[S, M]{Name: name, Kind: Timer, Fair: true, expiry: e}
 	a.Do = func(s S) (S, []Message[M], bool) {
 		if !of(&s).Running() {
@@ -65,6 +67,7 @@ func Expiry[S, M any](name string, ticks int, of func(s *S) *Countdown, do func(
 type expiry struct {
 	ticks int
 	of    func(state any) *Countdown // takes a pointer to a state
+	entry uintptr                    // of the user's handler, or else of the field's accessor
 }
 
 // Timing is only for caulk's engine.

@@ -51,3 +51,34 @@ func TestEntries(t *testing.T) {
 		}
 	}
 }
+
+type expiring struct {
+	do func(lease) (lease, []model.Message[string])
+}
+
+type lease struct{ Ends model.Countdown }
+
+func (expiring) Fresh(model.ID, []model.ID, int) (lease, []model.Message[string]) {
+	return lease{}, nil
+}
+
+func (expiring) Receive(s lease, _ model.Message[string]) (lease, []model.Message[string]) {
+	return s, nil
+}
+
+func (e expiring) Actions() []model.Action[lease, string] {
+	return []model.Action[lease, string]{model.Expiry("ends", 1, leaseCountdown, e.do)}
+}
+
+func leaseCountdown(s *lease) *model.Countdown { return &s.Ends }
+
+func endLease(s lease) (lease, []model.Message[string]) { return s, nil }
+
+func TestEntryOfAnExpiryIsTheUsersFunction(t *testing.T) {
+	for want, agent := range map[string]expiring{".endLease": {endLease}, ".leaseCountdown": {}} {
+		got := runtime.FuncForPC(model.Act.Entries(model.Of(agent), "ends")[0]).Name()
+		if filepath.Ext(got) != want {
+			t.Errorf("%s, want %s", got, want)
+		}
+	}
+}
