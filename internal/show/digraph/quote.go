@@ -26,7 +26,28 @@ var (
 )
 
 // escape is quote without the quotation marks.
-func escape(s string) string { return entity.ReplaceAllString(special.Replace(Visible(s)), "&amp;$1") }
+func escape(s string) string {
+	return splitRuns(entity.ReplaceAllString(special.Replace(Visible(s)), "&amp;$1"))
+}
+
+// splitRuns divides the content of a DOT string into strings that DOT concatenates, because
+// dot 2.43 rejects about 16,384 bytes in a row without a backslash.
+func splitRuns(escaped string) string {
+	const longestRun = 16_000
+	var b strings.Builder
+	start := 0
+	for i, r := range escaped {
+		if r == '\\' {
+			start = i
+		}
+		if i-start >= longestRun {
+			b.WriteString(`" + "`)
+			start = i
+		}
+		b.WriteRune(r)
+	}
+	return b.String()
+}
 
 // Visible returns s, or a quoted Go string if s contains invalid UTF-8, or invisible characters other than spaces and joiners. It
 // also quotes strings that look like such a result, so different strings have different results.
