@@ -21,7 +21,9 @@ import (
 // has added it. Running actions get Options.Recovery to end before that, and so does each cleanup
 // itself. A crash drops the cleanups of its node. They also run after a violation, but the
 // goroutine that has failed keeps its mutexes. Context is cancelled just before the first cleanup.
-// Without cleanups, the goroutines that wait for it end with their processes.
+// Without cleanups, the goroutines that wait for it end with their processes. Chdir and Setenv are
+// undone before the cleanups that were added earlier. The cleanups that a check of Finally adds run
+// after all others, and its Context is cancelled just before them.
 //
 // TempDir makes a folder on the caller's disk or, in the setup, on all disks. The start function of
 // a node gets the same folders again after a crash, with their files. ArtifactDir is such a folder, too,

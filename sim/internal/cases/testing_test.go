@@ -3,6 +3,7 @@ package cases
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"sync"
@@ -244,4 +245,46 @@ func TestLogEndsALineOfOutput(t *testing.T) {
 		w.TB().Log("a log")
 		panic("the end")
 	}), "| begun\n", "| a log\n")
+}
+
+func TestUndoSubject(t *testing.T) {
+	if os.Getenv(subjectVariable) == "" {
+		t.Skip("another test runs this one")
+	}
+	const variable = "CAULK_UNDONE"
+	sim.Check(t, only(0, 1), func(w *sim.World) {
+		tb := w.TB()
+		seen := ""
+		w.Node(func(*sim.Node) {
+			before := must(os.Getwd())
+			tb.Cleanup(func() {
+				seen = fmt.Sprintf("back=%v node=%s", must(os.Getwd()) == before, os.Getenv(variable))
+			})
+			tb.Chdir(tb.TempDir())
+			tb.Setenv(variable, "a")
+			tb.Setenv(variable, "b")
+		})
+		w.Finally("a helper", succeeding(func() {
+			ctx := tb.Context()
+			check(ctx.Err())
+			tb.Cleanup(func() {
+				tb.Errorf("%s finally=%s cancelled=%v", seen, os.Getenv(variable), ctx.Err() != nil)
+			})
+		}))
+	})
+}
+
+func TestFixturesAreUndoneAsInThePlansFormat(t *testing.T) {
+	for format, want := range map[string]string{
+		"v3": "back=false node=b finally=b cancelled=false",
+		"v4": "back=true node= finally=b cancelled=true",
+	} {
+		dir := t.TempDir()
+		folder := filepath.Join(dir, "testdata", "caulk", "TestUndoSubject")
+		check(os.MkdirAll(folder, 0o700))
+		plan := fmt.Appendf(nil, `{"Format": "caulk/plan/%s"}`, format)
+		check(os.WriteFile(filepath.Join(folder, "a.plan"), plan, 0o600))
+		output, _ := runSubject(t, dir, "undo", "-test.run=^TestUndoSubject$")
+		contains(t, output, want, "this is the kept path")
+	}
 }

@@ -147,4 +147,15 @@ type Behaviours struct {
 
 	// NoDatagramOverhead counts only the data of a datagram against the receive buffer.
 	NoDatagramOverhead bool
+
+	// RoutesFromLoopback lets a socket that is bound to its node's loopback reach other nodes.
+	RoutesFromLoopback bool
+
+	// World.TB
+
+	// LateUndo keeps the effects of Chdir and Setenv during all simulated cleanups.
+	LateUndo bool
+
+	// TestContextInFinally gives Finally the context of the real test, which outlasts the cleanups.
+	TestContextInFinally bool
 }

@@ -7,15 +7,17 @@ type Format string
 const (
 	V1 Format = "caulk/plan/v1"
 	V2 Format = "caulk/plan/v2"
+	V3 Format = "caulk/plan/v3"
 )
 
 // Formats returns all earlier formats.
-func Formats() []Format { return []Format{V1, V2} }
+func Formats() []Format { return []Format{V1, V2, V3} }
 
 // Behaviours returns how plans of the format are simulated. No other code compares formats.
 func (f Format) Behaviours() Behaviours {
 	isV1 := f == V1
 	isV2 := f == V2
+	isV3 := f == V3
 	return Behaviours{
 		CoarseEvents:         isV1,
 		UnlimitedAtomics:     isV2,
@@ -63,5 +65,9 @@ func (f Format) Behaviours() Behaviours {
 		UnlimitedBacklog:      isV1,
 		MirrorsLoopback:       isV1,
 		NoDatagramOverhead:    isV1,
+		RoutesFromLoopback:    isV1 || isV2 || isV3,
+
+		LateUndo:             isV1 || isV2 || isV3,
+		TestContextInFinally: isV1 || isV2 || isV3,
 	}
 }

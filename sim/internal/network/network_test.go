@@ -181,3 +181,30 @@ func TestOnePortOnSeveralAddresses(t *testing.T) {
 		}
 	}
 }
+
+func TestLoopbackReachesNoOtherHost(t *testing.T) {
+	n := New(new(clock), 0)
+	a, b := n.AddHost(), n.AddHost()
+	for _, tt := range []struct {
+		from, to            netip.Addr
+		isLegacy, isRefused bool
+	}{
+		{from: Localhost, to: b.IP, isRefused: true},
+		{from: netip.MustParseAddr("127.0.1.77"), to: b.IP, isRefused: true},
+		{from: Localhost, to: b.IP, isLegacy: true},
+		{from: Localhost, to: a.IP},
+		{from: a.IP, to: b.IP},
+	} {
+		n.Legacy.RoutesFromLoopback = tt.isLegacy
+		tcp, udp := a.Socket(true), a.Socket(false)
+		tcp.Bind(netip.AddrPortFrom(tt.from, 0))
+		udp.Bind(netip.AddrPortFrom(tt.from, 0))
+		to := netip.AddrPortFrom(tt.to, 80)
+		_, ofWrite := udp.Write([]byte("x"), to)
+		for i, errno := range []syscall.Errno{ofWrite, udp.Connect(to), tcp.Connect(to)} {
+			if (errno == syscall.EINVAL) != tt.isRefused {
+				t.Errorf("from %v to %v, legacy %v, call %d: %v", tt.from, tt.to, tt.isLegacy, i, errno)
+			}
+		}
+	}
+}

@@ -89,7 +89,11 @@ func (s *Socket) source(to netip.AddrPort) (netip.AddrPort, syscall.Errno) {
 			return s.Local, errno
 		}
 	}
+	// The host's address on the network is in 127.0.0.0/8, too.
+	isOnLoopback := s.Local.Addr().IsLoopback() && s.Local.Addr() != s.host.IP
 	switch {
+	case isOnLoopback && s.host.route(to.Addr()) != s.host && !s.host.net.Legacy.RoutesFromLoopback:
+		return s.Local, syscall.EINVAL
 	case !s.Local.Addr().IsUnspecified():
 		return s.Local, 0
 	case s.host.net.HasPrivate && to.Addr().IsPrivate():

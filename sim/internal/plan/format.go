@@ -19,7 +19,7 @@ import (
 )
 
 // format is the version of new files and words.
-const format = "caulk/plan/v3"
+const format = "caulk/plan/v4"
 
 type stored struct {
 	Format   string

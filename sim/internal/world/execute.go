@@ -1,6 +1,7 @@
 package world
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -121,6 +122,8 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 		e.replay.Out = o.Live
 	}
 
+	ctx, cancel := context.WithCancel(context.Background())
+	w.outsideContext = ctx
 	done := make(chan struct{})
 	var watch sync.WaitGroup
 	watch.Go(func() { k.Watch(done, linux.ProcessorTime) })
@@ -135,6 +138,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 
 	e.phase = inFinally
 	w.judgeEnd()
+	cancel()
 	w.cleanUpOutside()
 	e.noteTestUse()
 	e.endLines()

@@ -28,7 +28,8 @@ type fixtures struct {
 
 	begunLines []begunLine // in the order of their beginning
 
-	outside []func() // the cleanups that need no simulation
+	outside        []func()        // the cleanups that need no simulation
+	outsideContext context.Context // the result of Context in Finally
 }
 
 // Test returns the real test.
@@ -39,7 +40,10 @@ func (w *World) Test() *testing.T { return w.test.T }
 func (w *World) Context() context.Context {
 	w.checkCurrent()
 	if w.phase == inFinally {
-		return w.test.T.Context()
+		if w.kernel.Legacy.TestContextInFinally {
+			return w.test.T.Context()
+		}
+		return w.outsideContext
 	}
 	p := w.kernel.Current()
 	if w.contexts == nil {
@@ -105,11 +109,11 @@ func (w *World) addFolder(name string) {
 	}
 }
 
-// Chdir changes the working directory until the end of the execution. A simulated process has its
+// Chdir changes the working directory until earlier cleanups run. A simulated process has its
 // own, but a check of Finally runs in the real one.
 func (w *World) Chdir(dir string) error {
 	if w.phase != inFinally {
-		return os.Chdir(dir)
+		return w.chdirInProcess(dir)
 	}
 	before, err := os.Getwd()
 	if err != nil {
@@ -130,16 +134,44 @@ func (w *World) Chdir(dir string) error {
 	return w.Setenv("PWD", after)
 }
 
-// Setenv sets a variable of the environment, which all nodes share, until the end of the execution.
+// chdirInProcess changes the working directory of the running process.
+func (w *World) chdirInProcess(dir string) error {
+	if w.needsUndo() {
+		// A folder that has been removed cannot be restored. That harms no later execution.
+		before, _ := os.Getwd()
+		w.AddCleanup(func() { _ = os.Chdir(before) })
+	}
+	return os.Chdir(dir)
+}
+
+// needsUndo reports whether a change must be undone within the simulation. Only an earlier cleanup
+// can need that, and adding the first one would prolong the execution.
+func (w *World) needsUndo() bool { return len(w.cleanups) > 0 && !w.kernel.Legacy.LateUndo }
+
+// Setenv sets a variable of the environment, which all nodes share, until earlier cleanups run.
 func (w *World) Setenv(key, value string) error {
 	w.checkCurrent()
+	restore := saveVariable(key)
+	w.outside = append(w.outside, restore)
+	if w.needsUndo() {
+		// The test's process does this, because the variable outlasts a crash of the caller.
+		w.cleanups = append(w.cleanups, cleanup{w.nodes[0].process, func() {
+			// The cleanups of Finally are newer, and so need the value again when they run.
+			w.outside = append(w.outside, saveVariable(key))
+			restore()
+		}})
+	}
+	return os.Setenv(key, value)
+}
+
+// saveVariable returns a function that restores the present state of an environment variable.
+func saveVariable(key string) func() {
 	before, wasSet := os.LookupEnv(key)
-	w.outside = append(w.outside, func() {
+	return func() {
 		if wasSet {
 			_ = os.Setenv(key, before) // it fails only for an invalid key
 		} else {
 			_ = os.Unsetenv(key)
 		}
-	})
-	return os.Setenv(key, value)
+	}
 }
