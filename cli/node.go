@@ -38,7 +38,7 @@ Exit status:
 The flags under "The links" disturb the node's own messages, for experiments.
 
 --config names a file of JSON with flags by their names, such as {"algo": "mark7", "id": 1, "peer": ["2=10.0.0.2:7000"]}. The command line takes precedence.`,
-		Flags:  slices.Concat(flags.System(), command.Without(flags.Faults(), "faults", "max-partitions", "timers-last", "slow-restarts"), flags.Node(), flags.Links()),
+		Flags:  slices.Concat(flags.System(), command.Without(flags.Faults(), "faults", "timers-last"), flags.Node(), flags.Links()),
 		Common: []string{"algo", "agents", "id", "listen", "clients", "peer", "data", "trace", "config"},
 		Action: node,
 	}

@@ -101,3 +101,14 @@ func TestForeignAndDamagedFiles(t *testing.T) {
 		refused(s.c, "is damaged, or was not written by caulk")
 	}
 }
+
+func TestADanglingLinkIsNoNewNode(t *testing.T) {
+	folder := t.TempDir()
+	if err := os.Symlink(filepath.Join(folder, "volume", DiskName), filepath.Join(folder, DiskName)); err != nil {
+		t.Skip(err)
+	}
+	_, err := Start(Config{System: tills(t), Self: 1, Data: folder})
+	if err == nil || !strings.Contains(err.Error(), "which does not exist: mount its volume") {
+		t.Errorf("the error is %v", err)
+	}
+}

@@ -23,7 +23,7 @@ import (
 // with messages then breaks the connection, and so does a delay of [Config].DisconnectAfter.
 //
 // Errors: if Send returns an error, the node sends the same messages again, after a pause that grows
-// from 20 ms to 1 s. Meanwhile, newer messages are queued; if there are too many, the oldest are
+// from 20 ms to 1 s. Meanwhile, newer messages are queued; if there are too many, some are
 // dropped. To drop a packet, return nil.
 //
 // Send can return any error, also for a packet that has arrived: the receiver stores which packets
@@ -52,6 +52,9 @@ type Transport interface {
 // It returns [ErrStopped] if the node has ended: the sender should try again later. Any other error
 // says in one line why the packet is invalid; none of its messages is accepted. The transport
 // should return errors to the sender, as the result of Send.
+//
+// It also takes the body of a request of the default transport. A server must then answer nil with
+// an empty 200, and an error with a status of 400 or more: the sender tests that.
 func (n *Node) Receive(packet []byte) error {
 	return n.links.Receive(packet)
 }

@@ -233,9 +233,38 @@ func (n *Net) connectionOf(h wire.Head) *breaks.Number {
 	return new(h.Link.First.Connection)
 }
 
-// receive takes a new packet with so many messages. The caller holds the lock of the inbox, so the
-// loop sees a break before the messages that follow a loss.
-func (c *connections) receive(from model.ID, first breaks.Position, count int, hasDropped bool) {
+// enqueue passes the messages of a new packet to the inbox. The caller holds its lock, so the loop
+// sees a break before the messages that follow a loss.
+func (c *connections) enqueue(from model.ID, first breaks.Position, events []Event, hasMisfits bool) (dropped int) {
+	s, e := &c.n.Inbox.senders[from-1], c.load().ends[from-1]
+	followsGap := first.Connection == e.Number && first.Index != e.Received
+	hasEarlier := len(s.waiting) > 0 && s.connection == e.Number
+	if followsGap && hasEarlier { // for now, it counts as a heartbeat from before the gap
+		first.Index, events = e.Received, nil
+		s.hasGap = true
+	}
+	for _, event := range events {
+		dropped += s.addOn(first.Connection, event)
+		timers.Wake(c.n.Inbox.Wake)
+	}
+	c.receive(from, first, len(events))
+	if hasMisfits {
+		c.lose(from, first.Connection)
+	} else if s.hasGap && s.connection == e.Number {
+		c.loseWhenDrained(from, e.Number)
+	}
+	return dropped
+}
+
+// loseWhenDrained calls lose when the agent has had what has arrived from the peer. The caller
+// holds the lock of the inbox.
+func (c *connections) loseWhenDrained(peer model.ID, connection breaks.Number) {
+	c.n.Inbox.senders[peer-1].onDrained = func() { c.lose(peer, connection) }
+	timers.Wake(c.n.Inbox.Wake)
+}
+
+// receive counts the messages of a new packet.
+func (c *connections) receive(from model.ID, first breaks.Position, count int) {
 	c.update(func() {
 		e := &c.ends[from-1]
 		before := e.End
@@ -249,9 +278,6 @@ func (c *connections) receive(from model.ID, first breaks.Position, count int, h
 			c.budget.Lost(from, before.Received == 0)
 		}
 	})
-	if hasDropped {
-		c.lose(from, first.Connection)
-	}
 }
 
 // lose breaks a connection of which this node has dropped a message, unless it has ended already.

@@ -59,6 +59,21 @@ func (l *link) paceConnections(ctx context.Context) {
 	l.connection, l.connectedAt = present, time.Now()
 }
 
+// showGap lets a heartbeat break the connection, once a queue that was full has sent what it held.
+// The break loses the peer's replies, without which the agent would send the same backlog again.
+// So these get some time, and twice as much at each further overflow.
+func (l *link) showGap(ctx context.Context) {
+	l.mu.Lock()
+	isAtGap := l.isAtGap()
+	l.mu.Unlock()
+	if !isAtGap || !l.n.NoticesLosses(l.to) {
+		return
+	}
+	l.grace = min(max(2*l.grace, minPause), beatTime(l.n.Runs().ends[l.to-1].timeout))
+	timers.Sleep(ctx, l.grace, nil)
+	l.beatNow()
+}
+
 // watch breaks the connections to silent peers, until the node stops. It counts its own rounds and
 // not the time, so that a node that was paused first reads the packets that wait for it.
 func (c *connections) watch() {
@@ -91,9 +106,18 @@ func (c *connections) missBeat(peer model.ID) {
 	}
 }
 
-// hearPiece postpones the timeout of a peer whose heartbeats wait behind a large packet.
-func (n *Net) hearPiece(from model.ID) {
+// hearPart postpones the timeout of a peer whose heartbeats wait behind a large packet.
+func (n *Net) hearPart(from model.ID) {
 	if c := n.connections; c != nil {
 		c.update(func() { c.ends[from-1].missedBeats = 0 })
 	}
+}
+
+// silenceLimit returns the time within which a request must reach a peer. A proxy can hold back all
+// its bytes until the last.
+func (n *Net) silenceLimit(peer model.ID) time.Duration {
+	if n.connections == nil {
+		return stallTime
+	}
+	return min(stallTime, n.Runs().ends[peer-1].timeout)
 }

@@ -61,6 +61,8 @@ type Inbox struct {
 type sender struct {
 	queue[Event]
 	delivery.Receiver
+
+	onDrained func() // Pop calls it once, when the agent takes nothing more from the queue; or nil
 }
 
 func newInbox(sys *model.System) *Inbox {
@@ -167,6 +169,10 @@ func (b *Inbox) Pop(ordered bool, accepts func(*Event) bool) (e Event, ok bool) 
 			if ordered && s != &b.senders[len(b.senders)-1] {
 				break
 			}
+		}
+		if s.onDrained != nil {
+			s.onDrained()
+			s.onDrained = nil
 		}
 	}
 	return Event{}, false

@@ -32,7 +32,7 @@ func idlers() *model.System {
 // newNet completes a config, and returns the links of a new node.
 func newNet(t testing.TB, c Config) *Net {
 	t.Helper()
-	c.System = idlers()
+	c.System = cmp.Or(c.System, idlers())
 	c.Members = len(c.System.Agents)
 	m, err := machine.New(c.System)
 	if err != nil {

@@ -31,6 +31,7 @@ const (
 
 	maxNumbers  = 4 * binary.MaxVarintLen64 // what a packet needs for a message, besides its body
 	maxOverhead = 16 << 10                  // and for its head
+	usualHead   = 1 << 10
 )
 
 // link queues the messages to one agent until the transport accepts them.
@@ -48,7 +49,8 @@ type link struct {
 	unreachedSince time.Time // the first of the attempts that have failed in a row
 	isReported     bool      // the log has them
 	connection     breaks.Number
-	connectedAt    time.Time // when the link began to use that connection
+	connectedAt    time.Time     // when the link began to use that connection
+	grace          time.Duration // see showGap
 
 	mu                  sync.Mutex
 	queue[wire.Message]                     // sorted by due
@@ -75,15 +77,23 @@ func (l *link) deliver(m wire.Message) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	m.Position = l.place(m)
+	dropped := l.enqueue(m)
+	if dropped > 0 {
+		l.dropped += dropped
+		l.n.reportDrop("messages to agent %d are dropped: too many wait for it", l.to)
+	}
+}
+
+func (l *link) enqueue(m wire.Message) (dropped int) {
+	if l.n.NoticesLosses(l.to) {
+		return l.addOn(m.Position.Connection, m)
+	}
 	at := len(l.waiting)
 	for at > 0 && m.Due.Before(l.waiting[at-1].Due) { // only if messages can overtake each other
 		at--
 	}
 	l.insert(at, m)
-	if dropped := l.trim(); dropped > 0 {
-		l.dropped += dropped
-		l.n.reportDrop("messages to agent %d are dropped: too many wait for it", l.to)
-	}
+	return l.trim()
 }
 
 // place returns the position of the agent's next message. The caller holds the lock.
@@ -166,6 +176,7 @@ func (l *link) run(ctx context.Context) {
 		greeted()
 		if isDone {
 			pause = minPause
+			l.showGap(ctx)
 			if owesBeat { // a gap can follow the messages of this packet
 				l.beatNow()
 			}
@@ -266,7 +277,11 @@ func (l *link) fill() (p *packet, wait time.Duration) {
 		return p, WaitPause
 	}
 	size := len(l.n.c.Dialect.Schema) + l.n.sizeOfConnections()
-	hasRoom := func(m wire.Message) bool { return p.isEmpty() || size+m.Size()+maxOverhead < packetSize }
+	limit := packetSize - maxOverhead
+	if http, isHTTP := l.n.Transport.(*peers); isHTTP {
+		limit = min(limit, http.routes[l.to].size-usualHead)
+	}
+	hasRoom := func(m wire.Message) bool { return p.isEmpty() || size+m.Size() < limit }
 	now, wait := time.Now(), time.Hour // or until notify
 	isHeld := l.n.connections != nil && l.n.Runs().ends[l.to-1].holdsMessages()
 	for !isHeld && len(l.waiting) > 0 && hasRoom(l.waiting[0]) {
@@ -330,6 +345,7 @@ func (l *link) sent(p *packet, err error) (isDone bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.failing, l.connected = err != nil, err == nil
+	canBeSmaller := len(p.messages)+len(p.answers) > 1 && !l.numbers.IsRepeat
 	if err != nil {
 		// Answers are sent only once: they soon come too late, and a node of an earlier release refuses them for ever.
 		l.n.DropAnswers(len(p.answers), "the node of its client cannot be reached")
@@ -339,6 +355,15 @@ func (l *link) sent(p *packet, err error) (isDone bool) {
 	case l.pending != p, len(p.messages) == 0: // it was cleared, or had only answers
 	case err == nil:
 		l.numbers = l.numbers.Accepted()
+	case errors.Is(err, errTooLarge) && canBeSmaller:
+		// No attempt has arrived, so the messages can go into smaller packets.
+		for i, m := range p.messages {
+			l.insert(i, m)
+		}
+		l.numbers = l.numbers.Abandoned()
+	case errors.Is(err, errTooLarge):
+		l.n.reportDrop("messages to agent %d are dropped: they are too large for it, or for its proxy", l.to)
+		fallthrough
 	case errors.Is(err, errLost):
 		l.dropped += len(p.messages)
 		l.numbers = l.numbers.Abandoned()

@@ -107,7 +107,7 @@ func TestAnswersAreSentOnce(t *testing.T) {
 	l.deliver(wire.Message{Seq: 1, Body: []byte("message")})
 	l.deliverAnswer(wire.Message{To: 9, Body: []byte("answer")})
 	p, _ := l.next()
-	if !strings.HasSuffix(string(p.text), "answer") || l.sent(p, errRejected) {
+	if !strings.HasSuffix(string(p.text), "answer") || l.sent(p, errUnconfirmed) {
 		t.Errorf("it sends %q, and does not repeat it", p.text)
 	}
 	if p, _ = l.next(); !strings.HasSuffix(string(p.text), "message") || !l.sent(p, nil) {

@@ -67,9 +67,10 @@ type Net struct {
 
 	c         Config
 	codec     wire.Codec // of the packets to this node
-	began     int        // the time of the start, as in the numbers of packets
-	links     []*link    // in order of ID
-	outlets   []*outlet  // to the stand-ins, in order of ID
+	pieces    *wire.Assembler
+	began     int       // the time of the start, as in the numbers of packets
+	links     []*link   // in order of ID
+	outlets   []*outlet // to the stand-ins, in order of ID
 	births    births
 	receiving sync.RWMutex // is read-locked while a packet is received
 
@@ -86,6 +87,7 @@ type Net struct {
 func New(c Config) *Net {
 	n := &Net{c: c, Inbox: newInbox(c.System), began: int(time.Now().UnixNano()), Transport: c.Transport}
 	n.codec = wire.NewCodec(n.identity(c.Self), c.Dialect)
+	n.pieces = wire.NewAssembler(n.codec)
 	if n.Transport == nil {
 		n.Transport = newPeers(n)
 	}

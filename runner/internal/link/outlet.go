@@ -60,8 +60,12 @@ func (o *outlet) deliver(m wire.Message) {
 		o.drop(1, "it has no player")
 		return
 	}
-	o.insert(len(o.waiting), m)
-	o.dropOn(m.Position.Connection, o.trim(), "too many wait")
+	if o.n.listens {
+		o.logDrop(o.addOn(m.Position.Connection, m), "too many wait")
+	} else {
+		o.insert(len(o.waiting), m)
+		o.drop(o.trim(), "too many wait")
+	}
 	timers.Wake(o.wake)
 }
 
@@ -74,6 +78,9 @@ func (o *outlet) drop(count int, why string) {
 }
 
 func (o *outlet) logDrop(count int, why string) {
+	if count == 0 {
+		return
+	}
 	o.calls.Dropped += count
 	o.log.PrintOnce(o.name, "messages to %s, or its answers, are dropped: %s", o.name, why)
 }
@@ -188,6 +195,9 @@ func (o *outlet) finish(generation int, connection breaks.Number, replies []Even
 		displaced := o.n.Inbox.addLocked(e)
 		o.open -= displaced
 		o.dropOn(connection, displaced, "too many wait")
+	}
+	if o.isAtGap() {
+		o.n.connections.loseWhenDrained(o.to, o.connection)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -12,157 +13,191 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
-// peers is the default transport. It sends each packet as an HTTP request, and the other node
-// answers with its stamps when it has accepted the packet.
+// peers is the default transport. It sends a packet in one or more HTTP requests, and the other
+// node answers each with its stamps.
 type peers struct {
-	n       *Net
-	clients map[model.ID]*http.Client // one for each agent, because TLS binds a connection to it
+	n      *Net
+	routes map[model.ID]*route
 }
 
-const (
-	packetTimeout = 5 * time.Second
-	maxResponse   = maxOverhead
+// route is the way to one peer. Only the goroutine of its link uses it.
+type route struct {
+	n       *Net
+	to      model.ID
+	address string
+	client  *http.Client // its own, because TLS binds a connection to an agent
+	pace
 
-	// stampsPrefix begins a response. Any text is a valid stamp, so another server at a wrong address could end the node.
-	stampsPrefix = "caulk stamps\n"
-)
+	sendsStamps  bool // the last confirmation had them, so the peer knows pieces
+	refusesProbe bool // see takeEmptyResponse
+}
+
+func (r *route) log() *nodelog.Log { return r.n.c.Log.With("peer", r.to) }
 
 func newPeers(n *Net) *peers {
-	p := &peers{n, map[model.ID]*http.Client{}}
+	p := &peers{n, map[model.ID]*route{}}
 	for _, id := range n.c.System.Population() {
 		transport := &http.Transport{DisableCompression: true}
 		if n.c.Credentials != nil {
 			transport.DialContext = func(ctx context.Context, _, address string) (net.Conn, error) {
-				ctx, cancel := context.WithTimeout(ctx, packetTimeout) // a dial outlives its request
+				ctx, cancel := context.WithTimeout(ctx, stallTime) // a dial outlives its request
 				defer cancel()
 				return n.c.Credentials.Dial(ctx, address, id)
 			}
 		}
-		p.clients[id] = &http.Client{Timeout: packetTimeout, Transport: transport, CheckRedirect: keepPacket}
+		client := &http.Client{Transport: transport, CheckRedirect: keepPacket}
+		p.routes[id] = &route{n: n, to: id, address: n.c.Peers[id], client: client, pace: newPace()}
 	}
 	return p
 }
 
 func (p *peers) close() {
 	for _, id := range p.n.c.System.Population() {
-		p.clients[id].CloseIdleConnections()
+		p.routes[id].client.CloseIdleConnections()
 	}
 }
+
+// A packet with one of these errors has not arrived, and is not sent again.
+var (
+	errLost     = errors.New("the packet is lost")
+	errTooLarge = fmt.Errorf("%w: it is too large", errLost)
+)
 
 // Send implements Transport.
 func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
-	address, known := p.n.c.Peers[to]
-	switch {
-	case !known:
+	if _, isKnown := p.n.c.Peers[to]; !isKnown {
 		p.n.c.Reports.LogDrop("the address of agent %d is unknown: messages to it are lost; if it is only a stand-in, name its role in Config.Outside", to)
 		return errLost
-	case len(packet) <= port.MaxPacket:
-		err := p.post(ctx, to, address, packet)
-		isTooSlow := len(packet) > wire.PieceSize && os.IsTimeout(err)
-		if isTooSlow && p.postPieces(ctx, to, address, packet) == nil {
-			return nil
-		}
-		return err // and not that of the pieces, because the whole packet can have arrived
 	}
-	err := p.postPieces(ctx, to, address, packet)
-	if errors.Is(err, errRejected) { // to repeat it would hold up the smaller ones for ever
-		p.n.c.Log.With("peer", to).PrintOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", port.MaxPacket, to)
-		p.n.c.Reports.CheckLoss("messages were lost")
-		return errLost
+	r := p.routes[to]
+	err := r.send(ctx, packet)
+	if !responseIn(err).isTooLarge() {
+		return err
 	}
-	return err
+	toProbe, probeErr := r.request(ctx, []byte(probe))
+	if probeErr != nil || toProbe.isTooLarge() { // to drop the packet would let no other through
+		r.logOtherServer(http.StatusRequestEntityTooLarge)
+		return err
+	}
+	return errTooLarge
 }
 
-func (p *peers) postPieces(ctx context.Context, to model.ID, address string, packet []byte) error {
-	for piece := range wire.PiecesOf(packet) {
-		if err := p.post(ctx, to, address, piece); err != nil {
+// send sends a packet, in pieces if it is larger than a request should be. It repeats only what
+// cannot have completed the packet: any other repetition needs a head that says so.
+func (r *route) send(ctx context.Context, packet []byte) error {
+	hasAdvanced := false
+	for at := 0; at < len(packet); {
+		body, end := r.nextBody(packet, at)
+		err := r.post(ctx, body)
+		answer := responseIn(err)
+		isPiece := at > 0 || end < len(packet)
+		canLackPieces := answer.status >= http.StatusBadRequest && !r.sendsStamps
+		switch {
+		case err == nil:
+			at = end
+		case answer.isTooLarge():
+			if next, _ := r.nextBody(packet, at); len(next) >= len(body) {
+				return err
+			}
+		case isPiece && at == 0 && (canLackPieces || answer.knowsNoPieces()):
+			return r.sendWhole(ctx, packet, answer)
+		case !hasAdvanced || end == len(packet):
 			return err
 		}
+		hasAdvanced = err == nil
 	}
 	return nil
 }
 
-var (
-	errRejected = errors.New("the packet is rejected") // by a release that knows no pieces
-	errLost     = errors.New("the packet is lost")     // it is not sent again
-)
+// nextBody returns that of the request for an offset in a packet, and the offset after it.
+func (r *route) nextBody(packet []byte, at int) (body []byte, end int) {
+	size := max(r.size, smallestPiece)
+	if at == 0 && len(packet) <= size {
+		return packet, len(packet)
+	}
+	body, end = wire.PieceOf(packet, at, size)
+	if at == 0 && len(packet) <= len(body) { // most of it is its head
+		return packet, len(packet)
+	}
+	return body, end
+}
 
-// post sends a packet or a piece.
-func (p *peers) post(ctx context.Context, to model.ID, address string, body []byte) error {
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+address, bytes.NewReader(body))
-	if err != nil {
-		return err
+// sendWhole sends a packet whose first piece was refused.
+func (r *route) sendWhole(ctx context.Context, packet []byte, toPiece response) error {
+	if len(packet) <= port.MaxPacket {
+		err := r.post(ctx, packet)
+		if !responseIn(err).isTooLarge() {
+			return err
+		}
 	}
-	r.Host = "localhost" // see port.permit
-	answer, err := p.clients[to].Do(r)
+	if !toPiece.knowsNoPieces() { // the peer behind a proxy can be down
+		return toPiece
+	}
+	r.log().PrintOnce(r.address, "agent %d takes no large message in pieces: if it runs an earlier caulk, upgrade it", r.to)
+	return errTooLarge
+}
+
+// post returns nil if the peer has accepted a packet or a piece, and adapts the pace.
+func (r *route) post(ctx context.Context, body []byte) error {
+	began := time.Now()
+	answer, err := r.request(ctx, body)
+	took := time.Since(began)
+	if err == nil {
+		err = r.takeResponse(ctx, answer)
+	}
+	switch {
+	case err == nil:
+		r.accepted(len(body), took, r.n.silenceLimit(r.to))
+	case answer.isTooLarge():
+		r.rejected(len(body))
+	case !r.n.claimsUndelivered(err): // a proxy has timeouts too, with statuses of its own
+		r.failed(len(body), took)
+	}
+	return err
+}
+
+// request makes one HTTP request, for as long as that makes progress.
+func (r *route) request(ctx context.Context, body []byte) (response, error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	stall := time.AfterFunc(stallTime, func() { cancel(os.ErrDeadlineExceeded) })
+	defer stall.Stop()
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+r.address, bytes.NewReader(body))
+	if err != nil {
+		return response{}, err
+	}
+	request.Host = "localhost"     // see port.permit
+	if len(body) > smallestPiece { // net/http sends a plain body in one write with the header
+		patience := r.patienceFor(len(body))
+		open := func() io.ReadCloser { return io.NopCloser(watchedBody{bytes.NewReader(body), stall, patience}) }
+		request.Body = open()
+		request.GetBody = func() (io.ReadCloser, error) { return open(), nil }
+	}
+	answer, err := r.client.Do(request)
 	if refusal, ok := errors.AsType[mtls.Refusal](err); ok {
-		p.n.c.Log.With("peer", to).PrintOnce(address, "there is no connection to agent %d at %s: %v", to, address, refusal)
+		r.log().PrintOnce(r.address, "there is no connection to agent %d at %s: %v", r.to, r.address, refusal)
 	}
 	if err != nil {
-		return err
+		return response{}, err
 	}
 	defer answer.Body.Close()
-	reason, err := io.ReadAll(io.LimitReader(answer.Body, int64(maxResponse+p.n.sizeOfConnections())))
-	if err != nil {
-		return err
-	}
-	return p.takeResponse(to, address, answer.StatusCode, reason)
+	text, err := io.ReadAll(io.LimitReader(answer.Body, int64(maxOverhead+r.n.sizeOfConnections())))
+	return response{answer.StatusCode, text}, err
 }
 
-// Port returns the port that receives the packets of other nodes.
-func (n *Net) Port(l net.Listener, allowHosts []string) *port.Port {
-	p := port.New(port.Peers(), l, n.c.Credentials, allowHosts, n.c.Log)
-	pieces := wire.NewAssembler(n.codec)
-	p.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		authenticate := anySender
-		if secure, ok := port.ConnOf(r).(*mtls.Incoming); ok {
-			authenticate = secure.Names
-		}
-		var got receipt
-		packet, err := io.ReadAll(r.Body)
-		if err == nil {
-			packet, got.from, err = pieces.Add(packet, authenticate)
-		}
-		if err == nil && got.from != 0 {
-			n.hearPiece(got.from)
-		}
-		if err == nil && got.from == 0 {
-			got, err = n.receive(packet, authenticate)
-		}
-		if err == nil {
-			err = n.awaitUnsealed(r.Context(), got.held)
-		}
-		switch {
-		case errors.Is(err, n.c.ErrStopped), errors.Is(err, wire.ErrMissingPiece), errors.Is(err, errUnconfirmed):
-			http.Error(w, err.Error(), http.StatusServiceUnavailable)
-		case err != nil:
-			p.Refuse(r.RemoteAddr, "a packet", err.Error())
-			http.Error(w, err.Error(), http.StatusBadRequest)
-		default:
-			stamps := n.ownLinkHead().Append(n.c.Roster.Tell(got.from))
-			_, _ = w.Write(append([]byte(stampsPrefix), stamps...)) // after an error, the sender repeats the packet
-		}
-	})
-	return p
+// watchedBody restarts a timer whenever the connection takes more of a request.
+type watchedBody struct {
+	body     io.Reader
+	stall    *time.Timer
+	patience time.Duration
 }
 
-// errUnconfirmed makes the sender repeat a packet that the node can have accepted.
-var errUnconfirmed = errors.New("the node cannot confirm the packet now")
-
-// awaitUnsealed waits until a kill can no longer lose the messages of a packet unnoticed.
-func (n *Net) awaitUnsealed(ctx context.Context, held <-chan struct{}) error {
-	if held == nil {
-		return nil
-	}
-	select {
-	case <-held:
-		return nil
-	case <-n.c.Killed.Done():
-	case <-ctx.Done():
-	}
-	return errUnconfirmed
+func (w watchedBody) Read(b []byte) (int, error) {
+	w.stall.Reset(w.patience)
+	return w.body.Read(b)
 }

@@ -2,10 +2,10 @@ package link
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"strings"
 	"testing"
 
@@ -30,37 +30,25 @@ func TestPiecesForAnEarlierRelease(t *testing.T) {
 	}
 }
 
-// slowLink counts the requests that it carries. Those of more than a piece take too long.
-type slowLink struct{ carried int }
-
-func (l *slowLink) RoundTrip(r *http.Request) (*http.Response, error) {
-	if r.ContentLength > 2*wire.PieceSize {
-		return nil, os.ErrDeadlineExceeded
-	}
-	l.carried++
-	return httptest.NewRecorder().Result(), nil
-}
-
-func TestPiecesOnASlowLink(t *testing.T) {
-	var link slowLink
-	p := peers{newNet(t, Config{Self: 1, Peers: map[model.ID]string{2: "localhost"}}), map[model.ID]*http.Client{2: {Transport: &link}}}
-	if err := p.Send(t.Context(), 2, make([]byte, 3*wire.PieceSize)); err != nil || link.carried != 3 {
-		t.Errorf("%d pieces are sent, with %v", link.carried, err)
-	}
-}
-
 // A peer that does not read delays no others, and its queue is limited.
 func TestASlowReader(t *testing.T) {
 	longtest.RequireOrRace(t)
 	never, got := make(chan struct{}), make(chan struct{})
 	slow := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-never }))
-	quick := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { got <- struct{}{} }))
+	quick := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		if strings.HasSuffix(string(body), "!") {
+			got <- struct{}{}
+		}
+		fmt.Fprint(w, stampsPrefix)
+	}))
 	defer slow.Close()
 	defer quick.Close()
 	defer close(never)
 	s := newNet(t, Config{Self: 1, Peers: map[model.ID]string{2: slow.Listener.Addr().String(), 3: quick.Listener.Addr().String()}})
 	run(t, s)
 	body := make([]byte, 1<<20)
+	body[len(body)-1] = '!'
 	for seq := 1; seq <= 64; seq++ {
 		for _, l := range s.links {
 			l.deliver(wire.Message{Seq: seq, Body: body})

@@ -1,6 +1,10 @@
 package link
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/runner/internal/breaks"
+)
 
 // The maximum length of a queue from or to one agent, in messages and bytes.
 const (
@@ -16,6 +20,11 @@ type queue[T interface{ Size() int }] struct {
 	// throughLarge is the number of messages up to and including the newest large one, or 0 if none
 	// is large. Without it, trim would read all of a full queue for each new message.
 	throughLarge int
+
+	// Only addOn uses these.
+	connection breaks.Number // of the last message
+	added      int           // the messages of that connection, also those that have left
+	hasGap     bool          // one of them was dropped
 }
 
 func isLarge(size int) bool { return size > maxWaitingBytes/2 }
@@ -46,14 +55,19 @@ func (q *queue[T]) take(i int) T {
 	return m
 }
 
-// trim drops the oldest messages while the queue is too long. The newest large message remains, and
-// its size does not count: under load, a snapshot would otherwise never get through.
-func (q *queue[T]) trim() (dropped int) {
+// isTooLong does not count the size of the newest large message: under load, a snapshot would
+// otherwise never get through.
+func (q *queue[T]) isTooLong() bool {
 	limit := maxWaitingBytes
 	if q.throughLarge > 0 {
 		limit += q.waiting[q.throughLarge-1].Size()
 	}
-	for ; len(q.waiting) > maxWaiting || q.bytes > limit; dropped++ {
+	return len(q.waiting) > maxWaiting || q.bytes > limit
+}
+
+// trim drops the oldest messages while the queue is too long. The newest large message remains.
+func (q *queue[T]) trim() (dropped int) {
+	for ; q.isTooLong(); dropped++ {
 		if q.throughLarge == 1 {
 			q.take(1)
 		} else {
@@ -62,3 +76,28 @@ func (q *queue[T]) trim() (dropped int) {
 	}
 	return dropped
 }
+
+// addOn appends a message of a connection that a loss breaks. Nothing arrives after a gap, so a
+// full queue keeps the oldest messages of the connection, and drops all later ones.
+func (q *queue[T]) addOn(connection breaks.Number, m T) (dropped int) {
+	if connection != q.connection {
+		q.connection, q.added, q.hasGap = connection, 0, false
+	}
+	if q.hasGap {
+		return 1
+	}
+	q.insert(len(q.waiting), m)
+	q.added++
+	for ; q.isTooLong() && len(q.waiting) > q.added; dropped++ {
+		q.take(0) // it is of an earlier connection
+	}
+	if q.isTooLong() {
+		q.take(len(q.waiting) - 1)
+		q.hasGap = true
+		dropped++
+	}
+	return dropped
+}
+
+// isAtGap reports whether all messages before a gap have left.
+func (q *queue[T]) isAtGap() bool { return q.hasGap && len(q.waiting) == 0 }

@@ -49,12 +49,20 @@ func (n *Net) Receive(packet []byte) error {
 
 func anySender(model.ID) error { return nil }
 
-// receive is Receive for a packet whose sender must pass authenticate.
+// receive is Receive for a packet or a piece whose sender must pass authenticate.
 func (n *Net) receive(packet []byte, authenticate func(from model.ID) error) (receipt, error) {
 	n.receiving.RLock()
 	defer n.receiving.RUnlock()
 	if n.c.Stopping.Err() != nil {
 		return receipt{}, n.c.ErrStopped
+	}
+	packet, owing, err := n.pieces.Add(packet, authenticate)
+	if err != nil {
+		return receipt{}, err
+	}
+	if owing != 0 {
+		n.hearPart(owing)
+		return receipt{from: owing}, nil
 	}
 	h, messages, err := n.codec.Decode(packet, authenticate)
 	_, isOtherVersion := errors.AsType[wire.VersionError](err)
@@ -98,10 +106,16 @@ func (n *Net) enqueue(h wire.Head, events []Event, misfits int) receipt {
 	isNumbered := connection != nil && h.Link.Connections != nil
 	run := n.run()
 	sender := delivery.Sender{Number: h.Number, Previous: h.Link.Previous, IsRepeat: h.Link.IsRepeat, ToRun: h.Link.ToRun, RetriedAt: h.Link.RetriedAt}
+	packet := delivery.Packet{Sender: sender, Incarnation: h.Incarnation, IsBare: !h.Link.IsKnown}
+	var r receipt
 	n.Inbox.mu.Lock()
-	r := n.Inbox.receive(h.From, delivery.Packet{Sender: sender, Incarnation: h.Incarnation, IsBare: !h.Link.IsKnown}, run, events...)
+	if isNumbered {
+		r = n.Inbox.receive(h.From, packet, run)
+	} else {
+		r = n.Inbox.receive(h.From, packet, run, events...)
+	}
 	if isNumbered && r.fate == delivery.Taken {
-		n.connections.receive(h.From, h.Link.First, len(events), misfits+r.displaced > 0)
+		r.displaced = n.connections.enqueue(h.From, h.Link.First, events, misfits > 0)
 	}
 	n.Inbox.mu.Unlock()
 	if r.hasGap {

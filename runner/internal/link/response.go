@@ -2,10 +2,11 @@ package link
 
 import (
 	"bytes"
+	"context"
+	"errors"
 	"fmt"
 	"net/http"
 
-	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
@@ -22,39 +23,84 @@ func keepPacket(next *http.Request, earlier []*http.Request) error {
 	return nil
 }
 
+// stampsPrefix begins the response of a node. Any text is a valid stamp, so without it, another
+// server at a wrong address could end the node.
+const stampsPrefix = "caulk stamps\n"
+
+// response is that to a request. As an error, it has confirmed nothing.
+type response struct {
+	status int
+	body   []byte
+}
+
+func (a response) Error() string { return fmt.Sprintf("status %d: %.200q", a.status, a.body) }
+
+// responseIn returns the zero value for any other error.
+func responseIn(err error) response {
+	a, _ := errors.AsType[response](err)
+	return a
+}
+
+func (a response) isTooLarge() bool { return a.status == http.StatusRequestEntityTooLarge }
+
+func (a response) says(text string) bool { return bytes.Contains(a.body, []byte(text)) }
+
+// asksAgain reports whether a node that runs cannot take a packet now.
+func (a response) asksAgain() bool {
+	return a.says(wire.ErrMissingPiece.Error()) || a.says(errUnconfirmed.Error()) || a.says(port.ErrBusy.Error())
+}
+
+// knowsNoPieces reports whether it is the rejection of a piece by a release before v0.1.3, or by
+// Node.Receive up to v0.1.8. These take its prefix for an identity, and have only these words.
+func (a response) knowsNoPieces() bool {
+	return a.says("its format is ") || a.says("it is of a cluster without a name")
+}
+
 // takeResponse returns nil if a node has accepted a packet or a piece.
-func (p *peers) takeResponse(from model.ID, address string, status int, body []byte) error {
-	stamps, hasStamps := bytes.CutPrefix(body, []byte(stampsPrefix))
-	isOfNode := hasStamps || len(body) == 0 // releases before v0.1.4 send no stamps
-	if status == http.StatusOK && isOfNode {
-		p.n.Hear(from, stamps, wire.ReadLinkHead(stamps, p.n.c.Members))
-		return nil
-	}
-	log := p.n.c.Log.With("peer", from)
+func (r *route) takeResponse(ctx context.Context, a response) error {
+	stamps, hasStamps := bytes.CutPrefix(a.body, []byte(stampsPrefix))
 	switch {
-	case status == http.StatusServiceUnavailable && string(body) == p.n.c.ErrStopped.Error()+"\n":
-		return p.n.c.ErrStopped
-	case status == http.StatusServiceUnavailable && asksAgain(body):
-	case status == http.StatusBadRequest, status == http.StatusForbidden: // a node says why
-		log.PrintOnce(address, "agent %d at %s rejects this node: %.200q", from, address, body)
-		if knowsNoPieces(body) {
-			return fmt.Errorf("%w: %.200q", errRejected, body)
-		}
-	default: // without the body, which can differ each time
-		log.PrintOnce(address, "the answer from %s, with the status %d, is not that of a node, so the messages to agent %d wait: check its address, and any proxy",
-			address, status, from)
+	case a.status == http.StatusOK && hasStamps:
+		r.sendsStamps, r.refusesProbe = true, false
+		r.n.Hear(r.to, stamps, wire.ReadLinkHead(stamps, r.n.c.Members))
+		return nil
+	case a.status == http.StatusOK && len(a.body) == 0:
+		return r.takeEmptyResponse(ctx)
+	case a.status == http.StatusServiceUnavailable && string(a.body) == r.n.c.ErrStopped.Error()+"\n":
+		return r.n.c.ErrStopped
+	case a.asksAgain(), a.isTooLarge():
+	case a.status == http.StatusBadRequest, a.status == http.StatusForbidden: // a node says why
+		r.log().PrintOnce(r.address, "agent %d at %s rejects this node: %.200q", r.to, r.address, a.body)
+	default:
+		r.logOtherServer(a.status)
 	}
-	return fmt.Errorf("status %d: %.200q", status, body)
+	return a
 }
 
-// asksAgain reports whether a node that runs cannot take a packet now, which needs no line in the log.
-func asksAgain(body []byte) bool {
-	has := func(err error) bool { return bytes.Contains(body, []byte(err.Error())) }
-	return has(wire.ErrMissingPiece) || has(errUnconfirmed) || has(port.ErrBusy)
+// logOtherServer leaves out the body, which can differ each time.
+func (r *route) logOtherServer(status int) {
+	r.log().PrintOnce(r.address, "the answer from %s, with the status %d, is not that of a node, so the messages to agent %d wait: check its address, and any proxy",
+		r.address, status, r.to)
 }
 
-// knowsNoPieces reports whether a rejection is that of a piece by a release before v0.1.3. Such a node
-// takes the prefix of the piece for an identity, and has only these words to say so.
-func knowsNoPieces(body []byte) bool {
-	return bytes.Contains(body, []byte("its format is ")) || bytes.Contains(body, []byte("it is of a cluster without a name"))
+// probe has the shape of a packet without messages, but Node.Receive refuses it in every release.
+const probe = "\x0bcaulk probe\x00\x00\x00"
+
+// takeEmptyResponse decides on an empty 200. A release before v0.1.4 confirms a packet so, and so
+// does a user's server. But a proxy without a route answers so to anything. It can gain or lose the
+// route at any time, so the response counts only between two probes that were refused.
+func (r *route) takeEmptyResponse(ctx context.Context) error {
+	toProbe, err := r.request(ctx, []byte(probe))
+	hasRefusedBefore := r.refusesProbe
+	r.refusesProbe = toProbe.status >= http.StatusBadRequest
+	if err == nil && !r.refusesProbe {
+		r.log().PrintOnce(r.address, "%s answers with an empty 200, even to an invalid packet, so the messages to agent %d wait: "+
+			"probably a proxy does not know the host localhost; your own server must answer an error of Node.Receive with 400", r.address, r.to)
+	}
+	if !hasRefusedBefore || !r.refusesProbe {
+		return errUnconfirmed // and not the probe's error, which can claim that nothing has arrived
+	}
+	r.sendsStamps = false
+	r.n.Hear(r.to, nil, wire.LinkHead{})
+	return nil
 }

@@ -21,8 +21,8 @@ func TestOnlyANodeAcceptsOrLosesAPacket(t *testing.T) {
 		body       string
 		isAccepted bool
 	}{
-		{200, "", true}, {307, "", true}, {308, "", true},
-		{200, "<html>sign in</html>", false}, {204, "", false}, {301, "", false}, {302, "", false}, {303, "", false},
+		{200, stampsPrefix, true}, {307, "", true}, {308, "", true},
+		{200, "", false}, {200, "<html>sign in</html>", false}, {204, "", false}, {301, "", false}, {302, "", false}, {303, "", false},
 		{400, "Bad Request", false}, {403, "", false}, {404, "", false}, {413, "", false}, {502, "", false}, {503, "no upstream", false},
 	} {
 		t.Run(fmt.Sprint(c.status), func(t *testing.T) {
@@ -32,7 +32,9 @@ func TestOnlyANodeAcceptsOrLosesAPacket(t *testing.T) {
 					w.Header().Set("Location", "/node")
 					w.WriteHeader(c.status)
 					fmt.Fprint(w, c.body)
+					return
 				}
+				fmt.Fprint(w, stampsPrefix)
 			}))
 			defer server.Close()
 			var log lines

@@ -16,6 +16,7 @@ const (
 	MaxBody   = 1 << 20  // of a client's request
 	MaxPacket = 16 << 20 // the body of a peer's request
 
+	readTimeout       = 10 * time.Second // for a request, or for the next bytes of a peer
 	AnswerTimeout     = 2 * time.Second  // for the node to answer
 	ReadAnswerTimeout = 10 * time.Second // for the client to read an answer
 

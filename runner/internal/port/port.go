@@ -27,6 +27,11 @@ import (
 type Port struct {
 	Role    Role
 	Handler http.Handler
+
+	// Recognize gets the start of a body again and again while more of it arrives. If that is from a
+	// peer, the request has time for as long as it makes progress. It can be nil.
+	Recognize func(r *http.Request, start []byte) bool
+
 	log     *nodelog.Log
 	hosts   []string // see runner.Config.AllowHosts
 	anyHost bool     // a web page cannot reach it by DNS rebinding, or does not need to
@@ -98,7 +103,7 @@ func (p *Port) Start() {
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
 			return context.WithValue(ctx, connKey{}, conn)
 		},
-		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: AnswerTimeout + ReadAnswerTimeout,
+		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: readTimeout, WriteTimeout: AnswerTimeout + ReadAnswerTimeout,
 		IdleTimeout: time.Hour, MaxHeaderBytes: p.Role.maxHeader, ErrorLog: log.New(p, "", 0),
 	}
 	p.serving.Go(func() {
@@ -163,14 +168,14 @@ func (p *Port) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	body := http.MaxBytesReader(w, r.Body, p.Role.maxBody)
-	text, err := io.ReadAll(io.LimitReader(body, smallBody+1))
+	text, err := p.readBeyond(smallBody, r, body, nil)
 	if err == nil && len(text) > smallBody {
 		if !p.large.Take(r.Context()) {
 			Fail(w, http.StatusServiceUnavailable, ErrBusy)
 			return
 		}
 		defer p.large.Release()
-		text, err = io.ReadAll(io.MultiReader(bytes.NewReader(text), body))
+		text, err = p.readBeyond(p.Role.maxBody, r, body, text)
 	}
 	switch {
 	case errors.As(err, new(*http.MaxBytesError)):
@@ -184,6 +189,34 @@ func (p *Port) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		defer answered()
 		p.Handler.ServeHTTP(answerWriter{w, answered}, r)
 	}
+}
+
+// readBeyond appends the body of a request to a text, until it ends or the text exceeds a size.
+func (p *Port) readBeyond(size int64, r *http.Request, body io.Reader, text []byte) ([]byte, error) {
+	const between = 10 * time.Millisecond // most requests end sooner, and so are checked only once
+	askedAt := time.Now()
+	for int64(len(text)) <= size {
+		if len(text) == cap(text) {
+			text = slices.Grow(text, max(bytes.MinRead, min(len(text), int(size)-len(text))))
+		}
+		n, err := body.Read(text[len(text):cap(text)])
+		text = text[:len(text)+n]
+		if err == io.EOF {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		if p.Recognize == nil || time.Since(askedAt) < between {
+			continue
+		}
+		askedAt = time.Now()
+		isOfPeer := p.Recognize(r, text)
+		if isOfPeer {
+			_ = ConnOf(r).SetDeadline(askedAt.Add(readTimeout)) // after an error, the next Read fails
+		}
+	}
+	return text, nil
 }
 
 // permit returns an error for a stranger, who has no certificate, unless it is a supervisor. It also

@@ -50,6 +50,9 @@ func (b *boltFile) Load() (record []byte, err error) {
 	defer b.catchDamage(&err)()
 	err = checkFile(b.name)
 	if errors.Is(err, os.ErrNotExist) {
+		if target, err := os.Readlink(b.name); err == nil {
+			return nil, fmt.Errorf("%s is a link to %s, which does not exist: mount its volume or, for a new node, remove the link", b.name, target)
+		}
 		return nil, nil
 	}
 	open := func(name string, flag int, mode os.FileMode) (_ *os.File, err error) {

@@ -3,42 +3,52 @@ package wire
 import (
 	"bytes"
 	"errors"
-	"iter"
 	"sync"
 
 	"github.com/caulk-go/caulk/model"
 )
 
-// The default transport sends a packet in pieces if it is too large, or takes too long as a whole.
+// The default transport sends a packet in pieces if it is too large for one request.
 // A piece consists of piecePrefix, which earlier releases refuse; the size of the packet and the
 // offset of the piece; the packet's head, after its length; and the data. So each piece is checked
 // like a packet, and says to which one it belongs.
-const (
-	pieceFormat = "caulk/piece/v1"
-	PieceSize   = 1 << 20
-)
+const pieceFormat = "caulk/piece/v1"
 
 var piecePrefix = LengthAndJSON(Identity{Format: pieceFormat})
 
 // ErrMissingPiece makes the sender begin again.
 var ErrMissingPiece = errors.New("an earlier piece of the packet is missing")
 
-// PiecesOf returns the pieces of a packet, in order.
-func PiecesOf(packet []byte) iter.Seq[[]byte] {
+// headOf returns what precedes the messages of a packet.
+func headOf(packet []byte) []byte {
 	d := Decoder{Rest: packet}
 	d.Bytes()     // the receiver
 	for range 3 { // the sender, its incarnation and the number
 		d.Int()
 	}
-	head := packet[:len(packet)-len(d.Rest)]
-	return func(yield func([]byte) bool) {
-		for at := 0; at < len(packet); at += PieceSize {
-			piece := append(AppendNumbers(bytes.Clone(piecePrefix), len(packet), at, len(head)), head...)
-			if !yield(append(piece, packet[at:min(at+PieceSize, len(packet))]...)) {
-				return
-			}
-		}
+	return packet[:len(packet)-len(d.Rest)]
+}
+
+// PieceOf returns the piece of a packet that begins at an offset, and the offset of the next. It
+// exceeds the size only if that has no room for two heads: receivers expect one in the first data.
+func PieceOf(packet []byte, at, size int) (piece []byte, end int) {
+	head := headOf(packet)
+	piece = append(AppendNumbers(bytes.Clone(piecePrefix), len(packet), at, len(head)), head...)
+	end = min(at+max(size-len(piece), len(head)), len(packet))
+	return append(piece, packet[at:end]...), end
+}
+
+// SenderOf checks the head in the first bytes of a packet or a piece.
+func (c Codec) SenderOf(start []byte, authenticate func(model.ID) error) (model.ID, error) {
+	start = start[:min(len(start), maxCached)]
+	if rest, isPiece := bytes.CutPrefix(start, piecePrefix); isPiece {
+		d := Decoder{Rest: rest}
+		d.Int() // the size
+		d.Int() // the offset
+		start = d.Bytes()
 	}
+	h, _, err := c.Decode(headOf(start), authenticate)
+	return h.From, err
 }
 
 // Assembler joins pieces. It keeps at most one incomplete packet of each agent, and is safe for
@@ -71,10 +81,11 @@ func (a *Assembler) Add(body []byte, authenticate func(model.ID) error) (packet 
 	switch {
 	case at == 0:
 		packet = nil
-	case at != len(packet) || !bytes.HasPrefix(packet, head):
+	case at > len(packet) || !bytes.HasPrefix(packet, head):
 		return nil, 0, ErrMissingPiece
 	}
-	packet = append(packet, d.Rest...)
+	repeated := min(len(packet)-at, len(d.Rest)) // if the response to a piece was lost
+	packet = append(packet, d.Rest[repeated:]...)
 	if len(packet) < size {
 		a.packets[h.From] = packet
 		return nil, h.From, nil

@@ -32,10 +32,13 @@ func FuzzDecode(f *testing.F) {
 	f.Add(c.Encode(h, Message{Seq: 1}))
 	f.Add([]byte("\x00\x10\x00\x00\x01\x00"))
 	f.Add([]byte(string(c.prefix) + "\x02\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"))
-	for piece := range PiecesOf(c.Encode(h, Message{Seq: 7})) {
+	for _, piece := range piecesOf(c.Encode(h, Message{Seq: 7})) {
 		f.Add(piece)
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
+		if from, err := c.SenderOf(body, anySender); err == nil && (from < 2 || from > 3) {
+			t.Fatalf("the sender is %d", from)
+		}
 		packet, _, err := NewAssembler(c).Add(body, anySender)
 		if err != nil {
 			return
@@ -76,13 +79,24 @@ func TestAHeadWithoutConnectionsIsAsInEarlierReleases(t *testing.T) {
 	}
 }
 
+const pieceSize = 4096
+
+func piecesOf(packet []byte) (all [][]byte) {
+	for at := 0; at < len(packet); {
+		var piece []byte
+		piece, at = PieceOf(packet, at, pieceSize)
+		all = append(all, piece)
+	}
+	return all
+}
+
 // Pieces count only in their order, for their own packet, and from a sender that is let in.
 func TestPieces(t *testing.T) {
 	c := testCodec()
 	packet := func(number int) []byte {
-		return c.Encode(Head{From: 2, Number: number}, Message{Seq: 1, Body: bytes.Repeat([]byte("ab"), PieceSize)})
+		return c.Encode(Head{From: 2, Number: number}, Message{Seq: 1, Body: bytes.Repeat([]byte("ab"), pieceSize)})
 	}
-	old, next := slices.Collect(PiecesOf(packet(1))), slices.Collect(PiecesOf(packet(2)))
+	old, next := piecesOf(packet(1)), piecesOf(packet(2))
 	a := NewAssembler(c)
 	stranger := errors.New("a stranger")
 	if _, _, err := a.Add(old[0], func(model.ID) error { return stranger }); !errors.Is(err, stranger) || len(a.packets) > 0 {
@@ -91,7 +105,7 @@ func TestPieces(t *testing.T) {
 	for i, c := range []struct {
 		piece []byte
 		want  error
-	}{{old[1], ErrMissingPiece}, {old[0], nil}, {next[0], nil}, {old[1], ErrMissingPiece}, {next[2], ErrMissingPiece}, {next[1], nil}} {
+	}{{old[1], ErrMissingPiece}, {old[0], nil}, {next[0], nil}, {old[1], ErrMissingPiece}, {next[2], ErrMissingPiece}, {next[1], nil}, {next[1], nil}} {
 		if whole, _, err := a.Add(c.piece, anySender); !errors.Is(err, c.want) || whole != nil {
 			t.Errorf("piece %d gives %d bytes, and %v", i, len(whole), err)
 		}

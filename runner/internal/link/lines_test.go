@@ -1,0 +1,229 @@
+package link
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/wire"
+)
+
+// reader is an idler whose messages are texts.
+type reader struct{}
+
+func (reader) Fresh(model.ID, []model.ID, int) (int, []model.Message[string])    { return 0, nil }
+func (reader) Receive(int, model.Message[string]) (int, []model.Message[string]) { return 0, nil }
+
+// line is the way from agent 1 to agent 2, in a bubble. Like the buffer of a socket, it takes each
+// request at once.
+type line struct {
+	t                *testing.T
+	sender, receiver *Net
+	log              lines
+
+	rate    int // bytes per second
+	limit   int // of a body; beyond it, the status is 413
+	serve   http.HandlerFunc
+	largest int // of the bodies that have passed
+}
+
+func onLine(t *testing.T, name string, test func(*line)) {
+	t.Run(name, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			sys := &model.System{Agents: []model.Node{model.Of(reader{}), model.Of(reader{})}}
+			l := &line{t: t, rate: 1 << 30, limit: 1 << 30, receiver: newNet(t, Config{System: sys, Self: 2})}
+			l.sender = newNet(t, Config{System: sys, Self: 1, Peers: map[model.ID]string{2: "localhost"}, Log: nodelog.New(l.log.add, nil)})
+			l.sender.Transport.(*peers).routes[2].client.Transport = l
+			l.serve = l.asOwnServer
+			test(l)
+		})
+	})
+}
+
+func (l *line) RoundTrip(r *http.Request) (*http.Response, error) {
+	w, size := httptest.NewRecorder(), int(r.ContentLength)
+	body, _ := io.ReadAll(r.Body)
+	select {
+	case <-time.After(time.Duration(size) * time.Second / time.Duration(l.rate)):
+	case <-r.Context().Done():
+		return nil, context.Cause(r.Context())
+	}
+	if size > l.limit {
+		w.WriteHeader(http.StatusRequestEntityTooLarge)
+		return w.Result(), nil
+	}
+	l.largest = max(l.largest, size)
+	l.serve(w, httptest.NewRequest(http.MethodPost, "/", bytes.NewReader(body)))
+	return w.Result(), nil
+}
+
+func (l *line) asOwnServer(w http.ResponseWriter, r *http.Request) {
+	body, _ := io.ReadAll(r.Body)
+	if err := l.receiver.Receive(body); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+	}
+}
+
+func (l *line) withoutPieces(w http.ResponseWriter, r *http.Request) {
+	body, _ := io.ReadAll(r.Body)
+	r.Body = io.NopCloser(bytes.NewReader(bytes.Replace(body, []byte("caulk/piece"), []byte("caulk/other"), 1)))
+	l.asOwnServer(w, r)
+}
+
+// send queues a message of each size, and runs the link for some time. It returns the sizes of the
+// messages that have arrived.
+func (l *line) send(within time.Duration, sizes ...int) (arrived []int) {
+	codec := l.sender.c.Machine.Body
+	for _, size := range sizes {
+		body, err := codec.Append(nil, strings.Repeat("x", size))
+		if err != nil {
+			l.t.Fatal(err)
+		}
+		l.sender.Send(wire.Message{To: 2, Seq: 1, Body: body})
+	}
+	ctx, cancel := context.WithTimeout(l.t.Context(), within)
+	defer cancel()
+	link := l.sender.linkTo(2)
+	link.greeted = make(chan struct{}) // each run closes it
+	link.run(ctx)
+	for e, ok := l.receiver.Inbox.Pop(true, all); ok; e, ok = l.receiver.Inbox.Pop(true, all) {
+		arrived = append(arrived, len(codec.MustDecode(string(e.Step.Message.Body)).(string)))
+	}
+	return arrived
+}
+
+func (l *line) expect(arrived []int, want ...int) {
+	l.t.Helper()
+	if !slices.Equal(arrived, want) {
+		l.t.Errorf("%d messages arrive, want %d; the log is %q", len(arrived), len(want), l.log)
+	}
+}
+
+func TestABacklogCrossesASlowLine(t *testing.T) {
+	backlog := append(slices.Repeat([]int{10_000}, 50), 500_000)
+	for _, rate := range []int{32_000, 2_000} {
+		ofBytes := time.Duration(1_000_000/rate) * time.Second
+		onLine(t, fmt.Sprint(rate), func(l *line) {
+			l.rate = rate
+			l.expect(l.send(ofBytes*5/4, backlog...), backlog...)
+		})
+		onLine(t, fmt.Sprint(rate, ", between fast times"), func(l *line) {
+			l.expect(l.send(time.Second, 3<<20), 3<<20)
+			l.rate = rate
+			l.expect(l.send(ofBytes*3/2, backlog...), backlog...)
+			l.rate, l.largest = 1<<30, 0
+			l.expect(l.send(time.Second, 4<<20), 4<<20)
+			if l.largest != packetSize {
+				l.t.Errorf("the requests have grown to %d bytes", l.largest)
+			}
+		})
+		onLine(t, fmt.Sprint(rate, ", without pieces"), func(l *line) {
+			l.rate, l.serve = rate, l.withoutPieces
+			l.expect(l.send(3*ofBytes, backlog...), backlog...)
+		})
+	}
+}
+
+func TestOnlyWhatCannotPassAProxyIsDropped(t *testing.T) {
+	small := slices.Repeat([]int{100}, 200)
+	mixed := slices.Concat(small, []int{100_000}, small)
+	onLine(t, "in pieces", func(l *line) {
+		l.limit = 3000
+		l.expect(l.send(time.Minute, mixed...), mixed...)
+	})
+	for name, change := range map[string]func(*line){
+		"below the smallest piece": func(l *line) { l.limit = 1000 },
+		"without pieces":           func(l *line) { l.limit, l.serve = 3000, l.withoutPieces },
+	} {
+		onLine(t, name, func(l *line) {
+			change(l)
+			l.expect(l.send(time.Minute, mixed...), slices.Concat(small, small)...)
+			if l.sender.Status(2).Dropped != 1 || len(l.sender.c.Reports.List()) != 1 {
+				l.t.Errorf("the status is %+v, and the log %q", l.sender.Status(2), l.log)
+			}
+		})
+	}
+	onLine(t, "while the peer is down", func(l *line) {
+		l.limit = 3000
+		l.serve = func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }
+		l.expect(l.send(time.Minute, 100_000))
+		l.serve = l.asOwnServer
+		l.expect(l.send(time.Minute), 100_000)
+	})
+}
+
+func TestAnEmptyResponseAloneConfirmsNothing(t *testing.T) {
+	for swallowed := 2; swallowed <= 5; swallowed++ {
+		onLine(t, fmt.Sprint(swallowed), func(l *line) {
+			l.expect(l.send(time.Second, 1), 1)
+			requests := 0
+			l.serve = func(w http.ResponseWriter, r *http.Request) {
+				requests++
+				if requests > swallowed {
+					l.asOwnServer(w, r)
+				}
+			}
+			l.expect(l.send(time.Minute, 2), 2)
+			if !strings.Contains(l.log.String(), "a proxy does not know the host") {
+				l.t.Errorf("the log is %q", l.log)
+			}
+		})
+	}
+}
+
+// pipes is a listener in memory.
+type pipes chan net.Conn
+
+func (p pipes) Addr() net.Addr { return &net.UnixAddr{} }
+
+func (p pipes) Close() error {
+	close(p)
+	return nil
+}
+
+func (p pipes) Accept() (net.Conn, error) {
+	conn, isOpen := <-p
+	if !isOpen {
+		return nil, net.ErrClosed
+	}
+	return conn, nil
+}
+
+func TestOnlyAPeerMayTakeItsTime(t *testing.T) {
+	for name, c := range map[string]struct {
+		from    model.ID
+		pause   time.Duration
+		arrives bool
+	}{"a peer": {1, 9 * time.Second, true}, "a peer that stalls": {1, 11 * time.Second, false}, "a stranger": {7, 9 * time.Second, false}} {
+		onLine(t, name, func(l *line) {
+			listener := make(pipes)
+			p := l.receiver.Port(listener, nil)
+			p.Start()
+			defer p.Close()
+			near, far := net.Pipe()
+			defer near.Close()
+			listener <- far
+			go io.Copy(io.Discard, near)
+			packet := l.receiver.codec.Encode(wire.Head{From: c.from}, wire.Message{Seq: 1, Body: make([]byte, 5000)})
+			_, err := fmt.Fprintf(near, "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n", len(packet))
+			for part := range slices.Chunk(packet, 1000) {
+				<-time.After(c.pause)
+				_, err = near.Write(part)
+			}
+			if (err == nil) != c.arrives {
+				l.t.Errorf("the last write returns %v", err)
+			}
+		})
+	}
+}
