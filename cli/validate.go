@@ -30,7 +30,7 @@ func validateCommand() *command.Command {
 
 If a trace is missing or truncated, the report says how far the check went. Steps that were rolled back are executed again like all others, but other nodes must not have received their messages.
 
-A note names what no search has tried, although the steps are valid: a lost message, a message that has outlived its connection, a late start value, or ticks of different lengths. Notes do not change the exit status.
+A note names what no search has tried, although the steps are valid: a lost message, a message that has outlived its connection, a late start value, more timeouts or restarts than their budget, or ticks of different lengths. Notes do not change the exit status.
 
 If a property is violated and the model has a path to the violation, replay accepts the JSON report.
 
@@ -38,9 +38,13 @@ Exit status:
 
   0  valid: the traces are a behaviour of the model, and no property was seen to
      fail; the report names those that were not judged
-  1  invalid: the model has no such step, or a property fails
+  1  invalid: the model has no such step, or a property fails; with --strict,
+     also if no property was judged
   2  bad usage; no trace, or no step in any; or a line that cannot be read`,
-		Flags:  append([]command.Flag{{Name: "algo", Category: "The system", Value: "NAME", Doc: "check against this algorithm instead of the one that the traces name"}}, reportFlags()...),
+		Flags: append([]command.Flag{
+			{Name: "algo", Category: "The system", Value: "NAME", Doc: "check against this algorithm instead of the one that the traces name"},
+			{Name: "strict", Category: outputCategory, Doc: "exit with 1 if no property was judged"},
+		}, reportFlags()...),
 		Action: validateTraces,
 	}
 }
@@ -73,7 +77,8 @@ func validateTraces(c *command.Call) error {
 	if err := unusable(r, files); err != nil {
 		return errors.Join(err, out.Deliver(r, nil, func(*terminal.Page) {}))
 	}
-	if r.Verdict != validate.Valid {
+	failsStrict := c.Bool("strict") && !report.HasJudged(r)
+	if r.Verdict != validate.Valid || failsStrict {
 		c.Status = command.StatusViolated
 	}
 	return out.Deliver(r, nil, func(page *terminal.Page) { report.WriteValidation(page, r, &sys) })

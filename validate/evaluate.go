@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/call"
@@ -18,35 +16,28 @@ const notJudged = "not judged"
 // transition is a durable step as properties see it.
 type transition struct {
 	*record
-	before, after views
-	isChange      bool // it changes a state or the observer
+	event         model.Event
+	from          *world   // the traced one before it
+	traced, alive trial    // alive only if a node has been silent
+	isChange      bool     // it changes a known state or the observer
+	returned      *silence // that it ends, or nil
+	excusing      *world   // the next lapsed world, if a property has needed unstored changes
 }
 
 // answer is the result of one evaluation.
 type answer struct {
 	applies      bool
+	decides      bool // it makes its property violated, or reached
 	failure, err error
 	unknown      string // why it is not judged; empty if it is
 	guess        string // the first in what it has read; see world
-	reads        reads
-}
-
-// decides reports whether the answer makes its property violated, or reached.
-func (a answer) decides(p model.Property) bool {
-	switch {
-	case a.err != nil:
-		return true
-	case p.Kind == model.KindSometimes:
-		return a.applies && a.failure == nil
-	}
-	return a.failure != nil
 }
 
 func isOfWholeRuns(p model.Property) bool { return p.Kind == model.KindAtEnd || p.Kind.Liveness() }
 
 // evaluate evaluates the properties, except those of ends and of whole runs. Those over moves are
 // evaluated only after a change.
-func (c *propertyChecker) evaluate(t transition) {
+func (c *propertyChecker) evaluate(t *transition) {
 	c.result.Judged++
 	for i, p := range c.Sys.Properties {
 		if isOfWholeRuns(p) {
@@ -58,60 +49,78 @@ func (c *propertyChecker) evaluate(t transition) {
 			if sometimes {
 				q.Verdict = "not reached"
 			}
-			if atStart, ok := p.AtStart(c.Sys); ok {
+			if atStart, ok := p.AtStart(c.Sys); ok && c.result.NotJudged == "" {
 				p = atStart
 			}
 		}
 		isIdle := p.Kind == model.KindStep && !t.isChange
-		if c.result.NotJudged == "" && !isIdle {
+		if !c.isStopped && !isIdle {
 			c.accept(q, t.record, sometimes, c.judge(p, q, t))
 		}
 	}
 }
 
-// judge evaluates a property by the rule in silence.go. q is its result so far.
-func (c *propertyChecker) judge(p model.Property, q *Property, t transition) answer {
-	traced := c.answer(p, t.before.traced, t.after.traced)
-	if t.after.lapsed == nil || traced.unknown != "" {
-		return traced
+// judge evaluates a property in the worlds of silence.go. q is its result so far.
+func (c *propertyChecker) judge(p model.Property, q *Property, t *transition) answer {
+	c.reads = reads{}
+	ask := func(in trial) answer { return c.answer(p, in.before, in.after) }
+	a := ask(t.traced)
+	if c.lapsed == nil || a.unknown != "" {
+		return a
 	}
-	if !traced.decides(p) {
-		if q.NotJudged == "" { // a reading of many delayed messages is slow
-			traced.unknown = c.whyAliveDiffers(p, t)
+	if a.decides {
+		stands, doubt := c.review(p.Name, t, ask)
+		if stands {
+			a.unknown = c.whyCrashDiffers(t, ask)
+			return a
 		}
-		return traced
+		c.excuse(p.Name, t)
+		a = answer{applies: a.applies && p.Kind != model.KindSometimes, unknown: doubt}
 	}
-	lapsed := c.answer(p, *t.before.lapsed, *t.after.lapsed)
-	if !lapsed.decides(p) && !c.isDecidedAtPresent(p, t) && !c.isDecidedWithoutWork(p, t) {
-		c.excuse(p.Name, t.record, traced.reads.and(lapsed.reads))
-		unknown := cmp.Or(lapsed.unknown, lapsed.guess, c.whyAliveDiffers(p, t))
-		return answer{applies: traced.applies && p.Kind != model.KindSometimes, unknown: unknown}
+	id, mayBeAlive := c.firstMaybeAlive()
+	if mayBeAlive && cmp.Or(a.unknown, q.NotJudged) == "" { // a reading of many delayed messages is slow
+		a.unknown = ask(t.alive).whyOpen(id)
 	}
-	if t.after.crashed != nil && !c.answer(p, t.before.crashed, t.after.crashed).decides(p) {
-		id, _ := c.firstMaybeAlive()
-		traced.unknown = whenDead(id)
-	}
-	return traced
+	return a
 }
 
-// isDecidedAtPresent reports whether the present world counts for a property, and decides it.
-func (c *propertyChecker) isDecidedAtPresent(p model.Property, t transition) bool {
-	return c.excused[p.Name] == nil && c.answer(p, t.before.present, t.after.present).decides(p)
+// judgeObserver treats a failure of the observer like that of a property.
+func (c *propertyChecker) judgeObserver(t *transition) {
+	if t.traced.err == nil || c.lapsed == nil {
+		c.checkObserver(t.record, t.traced.err)
+		return
+	}
+	c.reads = reads{agents: model.IDSet{t.Agent: true}, hasObserver: true}
+	stands, doubt := c.review(noPanic, t, func(in trial) answer { return answer{decides: in.err != nil} })
+	if stands {
+		c.checkObserver(t.record, t.traced.err)
+		return
+	}
+	if doubt != "" {
+		c.leaseDoubt = fmt.Sprintf("%s: a panic of the observer is not judged: %s", t.place, doubt)
+	}
+	c.excuse(noPanic, t)
 }
 
-// whyAliveDiffers returns why a property is not judged although nothing has decided it: a node whose
-// trace just ends may have gone on, and decided it. The result is empty if there is no reason.
-func (c *propertyChecker) whyAliveDiffers(p model.Property, t transition) string {
-	id, exists := c.firstMaybeAlive()
-	if !exists {
+// whyCrashDiffers returns a reason if a failure needs a node to be alive whose trace just ends, and
+// whose leases are over. Otherwise, it returns "".
+func (c *propertyChecker) whyCrashDiffers(t *transition, ask question) string {
+	var crashed model.IDSet
+	for _, s := range c.silences() {
+		if s.isOver && s.mayBeAlive {
+			crashed = crashed.With(s.last.Agent)
+		}
+	}
+	if len(crashed) == 0 || ask(c.try(t.from, t, crashed)).decides {
 		return ""
 	}
-	return c.answer(p, t.before.alive, t.after.alive).whyOpen(p, id)
+	id, _ := c.firstMaybeAlive()
+	return whenDead(id)
 }
 
 // whyOpen returns why an answer of the alive world leaves a property undecided, or "".
-func (a answer) whyOpen(p model.Property, silent model.ID) string {
-	if a.decides(p) {
+func (a answer) whyOpen(silent model.ID) string {
+	if a.decides {
 		return cmp.Or(a.unknown, a.guess, whenDead(silent))
 	}
 	return cmp.Or(a.unknown, a.guess)
@@ -119,9 +128,9 @@ func (a answer) whyOpen(p model.Property, silent model.ID) string {
 
 // firstMaybeAlive returns the first silent node whose trace just ends.
 func (c *propertyChecker) firstMaybeAlive() (id model.ID, ok bool) {
-	for _, id := range slices.Sorted(maps.Keys(c.silent)) {
-		if c.silent[id].mayBeAlive {
-			return id, true
+	for _, s := range c.silences() {
+		if s.mayBeAlive {
+			return s.last.Agent, true
 		}
 	}
 	return 0, false
@@ -129,24 +138,27 @@ func (c *propertyChecker) firstMaybeAlive() (id model.ID, ok bool) {
 
 // judgeExpiry follows an expiry of a node that may be alive. Whatever it decides is not judged.
 func (c *propertyChecker) judgeExpiry(id model.ID, before, after model.View) {
-	if c.result.Violation != nil {
+	if c.result.Violation != nil || len(c.awaited) > 0 {
 		return
 	}
 	for i, p := range c.Sys.Properties {
 		if q := &c.result.Properties[i]; !isOfWholeRuns(p) && q.NotJudged == "" {
-			q.NotJudged = c.answer(p, before, after).whyOpen(p, id)
+			q.NotJudged = c.answer(p, before, after).whyOpen(id)
 		}
 	}
 }
 
 func (c *propertyChecker) answer(p model.Property, before, after model.View) (a answer) {
 	c.unknown, c.guess = "", ""
-	c.reads = reads{}
 	a.applies, a.failure, a.err = c.prober.Evaluate(p.Name, before, after, func(before, after model.View) (bool, error, error) {
 		return stepper.Evaluate(p, before, after, machine.Limit)
 	})
 	a.unknown, a.guess = c.unknown, c.guess
-	a.reads = c.reads
+	a.decides = a.failure != nil
+	if p.Kind == model.KindSometimes {
+		a.decides = a.applies && a.failure == nil
+	}
+	a.decides = a.decides || a.err != nil
 	return a
 }
 
@@ -190,6 +202,8 @@ func (c *propertyChecker) conclude() {
 			delete(c.result.Assumes, p.Name)
 		case q.NotJudged != "":
 			q.Verdict = notJudged
+		case q.Verdict == "not reached" && c.result.JudgedFrom != nil:
+			q.Verdict, q.NotJudged = notJudged, "it can have been reached in a missing part of the traces"
 		case q.Verdict == notJudged:
 			q.NotJudged = cmp.Or(c.result.NotJudged, "the agents have only begun")
 		}

@@ -2,134 +2,125 @@ package validate
 
 import (
 	"bytes"
-	"fmt"
+	"cmp"
 	"maps"
 	"slices"
 
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
 
-// An invented expiry can excuse a failure of the recorded steps. No rule can tell a lease from
-// other data that an expiry clears, so the report names each expiry that can have done that.
+// This file decides whether a failure of the traced steps is only due to a lease that has ended. It
+// makes the step again, with other states of the silent nodes. The first rule that applies counts:
+//
+//  1. It passes without what the expiries have only removed: it is excused.
+//  2. It needs the very term that a node has stored, as two leaders in one term do: it stands.
+//  3. It passes with the changes that the expiries make in memory, and also after a restart: it is
+//     excused.
+//  4. It passes only with what they would store, and needs no term: it is not judged.
+//
+// Otherwise, it stands. The rows of checkSilences in the tests are the cases of all releases.
 
-// excuse describes the steps that decide a property only in the traced world.
-type excuse struct {
-	first    *record
-	expiries []countedExpiry
-}
+// question evaluates a property, or the observer.
+type question func(trial) answer
 
-// countedExpiry is an expiry that has changed the lapsed world.
-type countedExpiry struct {
-	agent  model.ID
-	action string
-}
+// reading chooses a state of a silent node, and the move by which the observer sees it.
+type reading func(*silence) ([]byte, model.Move)
 
-func withExpiry(list []countedExpiry, e countedExpiry) []countedExpiry {
-	if slices.Contains(list, e) {
-		return list
-	}
-	return append(list, e)
-}
+func asLapsed(s *silence) ([]byte, model.Move)   { return s.lapsed, s.move }
+func asUnstored(s *silence) ([]byte, model.Move) { return s.unstored(), s.move }
+func asAlive(s *silence) ([]byte, model.Move)    { return s.alive, s.move }
 
-// reads is what an evaluation has read of a world.
-type reads struct {
-	agents      model.IDSet
-	hasObserver bool
-}
-
-func (r *reads) add(id model.ID) {
-	if r.agents == nil {
-		r.agents = model.IDSet{}
-	}
-	r.agents[id] = true
-}
-
-func (r reads) and(other reads) reads {
-	both := reads{agents: model.IDSet{}, hasObserver: r.hasObserver || other.hasObserver}
-	maps.Copy(both.agents, r.agents)
-	maps.Copy(both.agents, other.agents)
-	return both
-}
-
-// excuse records that only invented expiries keep a step from deciding a property.
-func (c *propertyChecker) excuse(property string, r *record, read reads) {
-	if c.excused[property] == nil {
-		c.excused[property] = &excuse{first: r}
-	}
-	var expiries []countedExpiry
-	for _, id := range slices.Sorted(maps.Keys(read.agents)) {
-		if s := c.silent[id]; s != nil {
-			expiries = append(expiries, s.counted...)
-		}
-	}
-	if c.returned != nil && read.agents[r.Agent] {
-		expiries = append(expiries, c.returned.counted...)
-	}
-	if read.hasObserver {
-		expiries = append(expiries, c.observed...)
-	}
-	x := c.excused[property]
-	for _, e := range expiries {
-		x.expiries = withExpiry(x.expiries, e)
-	}
-}
-
-// assume adds the excuse of a property to the report, if it has one.
-func (c *propertyChecker) assume(property string) {
-	if c.excused[property] == nil {
-		return
-	}
-	if c.result.Assumes == nil {
-		c.result.Assumes = map[string]string{}
-	}
-	c.result.Assumes[property] = c.excused[property].clause()
-}
-
-func (x *excuse) clause() string {
-	text := fmt.Sprintf("at step %d of agent %d (%s), expiries count that were due, but that no trace has", x.first.Seq, x.first.Agent, x.first.place)
-	var names []string
-	for _, e := range x.expiries {
-		names = append(names, fmt.Sprintf("%q of agent %d", e.action, e.agent))
-	}
-	if names == nil { // the observer has seen only what an earlier restart has made of them
-		return text
-	}
-	return text + "; there or later, these are " + printable.Enumerate(names, "and")
-}
-
-// isDecidedWithoutWork reports whether only work of the silent nodes keeps the lapsed world from
-// deciding a property. A new value in memory can also end a lease, as a flag does. So it counts as
-// work only if a restart or wipe of the node, which the model must allow, decides the property,
-// too.
-func (c *propertyChecker) isDecidedWithoutWork(p model.Property, t transition) bool {
-	bare, reborn := map[model.ID]any{}, map[model.ID]any{}
-	for id, s := range c.silent { //tidy:unordered it fills maps
-		state, err := s.bare(s.lapsed)
-		if err != nil || bytes.Equal(state, s.lapsed) || !c.canLoseMemory(id) {
-			continue
-		}
-		bare[id], err = c.adopt(s, state)
-		if err == nil {
-			reborn[id], err = c.adopt(s, s.restarted(s.lapsed))
-		}
-		if err != nil {
-			return false
-		}
-	}
-	isDecided := func(states map[model.ID]any) bool {
-		return c.answer(p, withStates(t.before.lapsed, states), withStates(t.after.lapsed, states)).decides(p)
-	}
-	return len(bare) > 0 && isDecided(bare) && isDecided(reborn)
-}
-
-// canLoseMemory reports whether the model lets an agent do what lapse.restarted does.
-func (c *propertyChecker) canLoseMemory(id model.ID) bool {
-	agents, budget := c.Sys.Wipe, model.Wipes
+// asRestarted restarts or wipes a node with changes in memory, if the model allows that.
+func (c *propertyChecker) asRestarted(s *silence) ([]byte, model.Move) {
+	id := s.last.Agent
+	agents, budget, kind := c.Sys.Wipe, model.Wipes, model.Wipe
 	if c.Sys.Node(id).Persists() {
-		agents, budget = c.Sys.Restart, model.Restarts
+		agents, budget, kind = c.Sys.Restart, model.Restarts, model.Restart
 	}
 	limit, isLimited := c.Sys.Budgets[budget]
 	hasBudget := !isLimited || limit > 0
-	return slices.Contains(agents, id) && hasBudget && len(c.Sys.Assumptions) == 0
+	isAllowed := slices.Contains(agents, id) && hasBudget && len(c.Sys.Assumptions) == 0
+	if !isAllowed || bytes.Equal(s.unstored(), s.lapsed) {
+		return asUnstored(s)
+	}
+	return s.restarted(s.lapsed), model.Move{Kind: kind, From: id, To: id}
+}
+
+// silences returns those of now, by agent.
+func (c *propertyChecker) silences() []*silence {
+	return slices.SortedFunc(maps.Values(c.silent), func(a, b *silence) int { return cmp.Compare(a.last.Agent, b.last.Agent) })
+}
+
+// retry makes a step in the lapsed world, with a reading of its silent nodes.
+func (c *propertyChecker) retry(name string, t *transition, read reading) trial {
+	w := c.lapsed.clone()
+	set := func(s *silence, state []byte, move model.Move) {
+		if !bytes.Equal(state, s.shown()) {
+			c.applyInvented(w, s, move, state, nil)
+		}
+	}
+	for _, s := range c.silences() {
+		state, move := read(s)
+		set(s, state, move)
+	}
+	// No expiry may hide what a restart forgets, unless the property is known to depend on a lease.
+	if s := t.returned; s != nil && c.excused[name] == nil {
+		state := s.lapsed
+		if s.hasSent { // that message has never left
+			state = s.traced
+		}
+		set(s, state, s.move)
+	}
+	return c.try(w, t, nil)
+}
+
+// review applies the rules to a failure in the traced world. A doubt says why it is not judged.
+func (c *propertyChecker) review(name string, t *transition, ask question) (stands bool, doubt string) {
+	lapsed := ask(c.retry(name, t, asLapsed))
+	if !lapsed.decides {
+		return false, cmp.Or(lapsed.unknown, lapsed.guess)
+	}
+	passes := func(read reading) bool { return !ask(c.retry(name, t, read)).decides }
+	var passesEarlier, passesLater bool
+	for _, s := range c.silences() {
+		earlier, later := s.withOtherTerms()
+		withEarlier, withLater := passes(only(s, earlier)), passes(only(s, later))
+		if withEarlier && withLater {
+			return true, ""
+		}
+		passesEarlier, passesLater = passesEarlier || withEarlier, passesLater || withLater
+	}
+	next := c.retry(name, t, asUnstored)
+	unstored := ask(next)
+	switch {
+	case !unstored.decides && passes(c.asRestarted):
+		doubt = cmp.Or(unstored.unknown, unstored.guess)
+		// The later term can be another node's by chance, and an observer can reject an earlier one.
+		isObserved := passesLater && c.reads.hasObserver
+		if passesEarlier || isObserved {
+			doubt = unwritten
+		}
+	case unstored.decides && !passesEarlier && !passesLater && passes(asAlive):
+		doubt = unwritten
+		next.world.memory = c.retry(name, t, asAlive).world.memory
+	default:
+		return true, ""
+	}
+	t.excusing = next.world // an observer would remember the failure for ever
+	for _, s := range c.silences() {
+		c.observed = withExpiries(c.observed, s.counted...)
+	}
+	return false, doubt
+}
+
+const unwritten = "it depends on what a node that is down would have stored when its countdown was due"
+
+// only returns the reading in which one node has a state.
+func only(chosen *silence, state []byte) reading {
+	return func(s *silence) ([]byte, model.Move) {
+		if s == chosen {
+			return state, s.move
+		}
+		return asLapsed(s)
+	}
 }

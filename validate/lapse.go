@@ -12,14 +12,8 @@ import (
 )
 
 // A node that is down loses its leases, but does no work. Only the handlers of its expiries say what
-// the end of a lease changes, and they can do both. So a lapse makes each expiry, and keeps of it:
-//
-//   - everything, if it stores nothing new. It may still remove a lease from the disk.
-//   - only that its countdown has ended, if it stores something new and starts that countdown again.
-//     That is recurring work, such as a campaign for the next term.
-//   - otherwise, what it changes in memory. That is the end of a lease which also keeps a record.
-//
-// A change is stored if it still shows after a restart. Other countdowns follow each expiry.
+// the end of a lease changes, and they can do both. So a lapse makes each expiry, and sorts the
+// changes. One is stored if it still shows after a restart.
 
 // lapse has the encoded states of a silent node, in the types of its own machine.
 type lapse struct {
@@ -28,20 +22,16 @@ type lapse struct {
 
 	traced []byte // after that step
 	alive  []byte // after all expiries so far
-	lapsed []byte // with what is kept of them
-	quiet  []byte // the same, without the expiries that send a message
+	lapsed []byte // traced, without what those expiries have removed that store nothing new
 	fresh  []byte // of a new agent
-
-	stored reflect.Value // what a restart leaves of alive
 
 	// work has the expiries that have stored something new, in the order of their first time.
 	work []string
 }
 
 func newLapse(last *record, traced []byte) lapse {
-	l := lapse{m: last.machine, last: last.Point, traced: traced, alive: traced, lapsed: traced, quiet: traced}
+	l := lapse{m: last.machine, last: last.Point, traced: traced, alive: traced, lapsed: traced}
 	l.fresh = l.reincarnated(tracelog.Wipe, nil, traced)
-	l.stored = l.decode(l.restarted(traced))
 	return l
 }
 
@@ -83,91 +73,106 @@ func (l *lapse) decode(state []byte) reflect.Value {
 	return variable(codec.Type(), codec.MustDecode(string(state)))
 }
 
-func (l *lapse) encode(state reflect.Value) ([]byte, error) {
-	return l.m.States[l.last.Agent-1].Append([]byte{}, state.Interface())
+// encode returns a mix of valid states. If that is too large, the traced state takes its place.
+func (l *lapse) encode(state reflect.Value) []byte {
+	encoded, err := l.m.States[l.last.Agent-1].Append([]byte{}, state.Interface())
+	if err != nil {
+		return l.traced
+	}
+	return encoded
 }
 
-// follow takes the outcome of an expiry. It reports whether the lapsed state has all its changes.
-func (l *lapse) follow(action string, o machine.Outcome) (isWhole bool, err error) {
-	if bytes.Equal(o.After, l.alive) { // such as a heartbeat
-		return true, nil
-	}
-	stored := l.decode(l.restarted(o.After))
-	isWhole = true
-	eachField(func(f []reflect.Value) { isWhole = isWhole && isRemoval(f[0], f[1], f[2]) }, l.stored, stored, l.decode(l.fresh))
-	isRecurringWork := !isWhole && l.recurs(action, o.Timing)
+// change is that of one field by expiries.
+type change struct {
+	field                     reflect.Value // in a copy of the lapsed state
+	before, after, fresh      reflect.Value
+	storedBefore, storedAfter reflect.Value // what a restart makes of before and after
+}
 
-	before, after := l.decode(l.alive), l.decode(o.After)
-	keep := func(state []byte) ([]byte, error) {
-		kept := l.decode(state)
-		eachField(func(f []reflect.Value) {
-			field, before, after := f[0], f[1], f[2]
-			endsLeaseInMemory := !isRecurringWork && isSame(f[3], f[4])
-			isKept := isWhole || endsLeaseInMemory || isCountdown(field)
-			if isKept && !isSame(before, after) {
-				field.Set(after)
-			}
-		}, kept, before, after, l.stored, stored)
-		return l.encode(kept)
+// isStored is false if a restart undoes the change, or itself ends the old value but keeps the new.
+func (c change) isStored() bool {
+	endsAtRestart := !isSame(c.before, c.storedBefore) && isSame(c.after, c.storedAfter)
+	return !isSame(c.storedBefore, c.storedAfter) && !endsAtRestart
+}
+
+func (c change) storesNews() bool { return !isRemoval(c.storedBefore, c.storedAfter, c.fresh) }
+
+// mix returns the lapsed state after a call of edit for each field that differs in two states.
+func (l *lapse) mix(before, after []byte, edit func(change)) []byte {
+	if bytes.Equal(before, after) { // as after a heartbeat
+		return l.lapsed
 	}
-	l.lapsed, err = keep(l.lapsed)
-	if err == nil && len(o.Sent) == 0 {
-		l.quiet, err = keep(l.quiet)
-	}
-	if err == nil && !isWhole && !slices.Contains(l.work, action) {
+	mixed := l.decode(l.lapsed)
+	eachField(func(f []reflect.Value) {
+		c := change{f[0], f[1], f[2], f[3], f[4], f[5]}
+		if !isSame(c.before, c.after) {
+			edit(c)
+		}
+	}, mixed, l.decode(before), l.decode(after), l.decode(l.fresh), l.decode(l.restarted(before)), l.decode(l.restarted(after)))
+	return l.encode(mixed)
+}
+
+// follow takes the state after an expiry, and reports whether that has stored something new.
+func (l *lapse) follow(action string, after []byte) (isWork bool) {
+	l.mix(l.alive, after, func(c change) { isWork = isWork || c.storesNews() })
+	l.lapsed = l.mix(l.alive, after, func(c change) {
+		endsLease := !isWork && isRemoval(c.field, c.after, c.fresh)
+		if endsLease || isCountdown(c.field) {
+			c.field.Set(c.after)
+		}
+	})
+	l.alive = after
+	if isWork && !slices.Contains(l.work, action) {
 		l.work = append(l.work, action)
-		l.lapsed, err = l.withoutCountdown(l.lapsed, action)
+		l.lapsed = l.withoutCountdown(l.lapsed, action)
 	}
-	l.alive, l.stored = o.After, stored
-	return isWhole, err
+	return isWork
+}
+
+// unstored returns the lapsed state with all changes that are not stored.
+func (l *lapse) unstored() []byte {
+	return l.mix(l.traced, l.alive, func(c change) {
+		if !c.isStored() && !isCountdown(c.field) {
+			c.field.Set(c.after)
+		}
+	})
+}
+
+// withOtherTerms returns the lapsed state twice, with other values in the fields in which expiries
+// have stored something new: those of a new agent, and the latest. A flag or a name is no term.
+func (l *lapse) withOtherTerms() (earlier, later []byte) {
+	with := func(value func(change) reflect.Value) []byte {
+		return l.mix(l.traced, l.alive, func(c change) {
+			isLabel := c.field.Kind() == reflect.Bool || c.field.Kind() == reflect.String
+			if c.isStored() && c.storesNews() && !isLabel {
+				c.field.Set(value(c))
+			}
+		})
+	}
+	return with(func(c change) reflect.Value { return c.fresh }), with(func(c change) reflect.Value { return c.after })
 }
 
 // withoutCountdown returns a state in which the countdown of an expiry does not run. No type says which
 // field that is, so it stops each in turn, until the expiry is no longer possible.
-func (l *lapse) withoutCountdown(state []byte, action string) ([]byte, error) {
+func (l *lapse) withoutCountdown(state []byte, action string) []byte {
 	step, _ := l.expiry(action)
-	isStopped := func(state []byte) bool {
-		_, _, err := l.execute(step, state)
-		return errors.Is(err, machine.ErrDisabled)
-	}
-	if isStopped(state) {
-		return state, nil
-	}
-	var countdowns []reflect.Value
 	decoded := l.decode(state)
 	eachField(func(f []reflect.Value) {
-		if isCountdown(f[0]) {
-			countdowns = append(countdowns, f[0])
+		if !isCountdown(f[0]) || !isPossible(l.m, step, l.encode(decoded)) {
+			return
+		}
+		value := f[0].Uint()
+		f[0].SetZero()
+		if isPossible(l.m, step, l.encode(decoded)) {
+			f[0].SetUint(value)
 		}
 	}, decoded)
-	for _, field := range countdowns {
-		value := field.Uint()
-		field.SetZero()
-		candidate, err := l.encode(decoded)
-		if err != nil || isStopped(candidate) {
-			return candidate, err
-		}
-		field.SetUint(value)
-	}
-	return state, nil
+	return l.encode(decoded)
 }
 
-// bare returns the traced state without what another state has lost, and without what that has gained.
-func (l *lapse) bare(other []byte) ([]byte, error) {
-	bare := l.decode(l.traced)
-	eachField(func(f []reflect.Value) {
-		if traced, other, fresh := f[0], f[1], f[2]; isRemoval(traced, other, fresh) {
-			traced.Set(other)
-		}
-	}, bare, l.decode(other), l.decode(l.fresh))
-	return l.encode(bare)
-}
-
-// recurs reports whether an expiry has started its own countdown again.
-func (l *lapse) recurs(action string, t model.Timing) bool {
-	expiries := model.Countdowns(l.m.Sys.Node(l.last.Agent))
-	i := slices.IndexFunc(expiries, func(a model.NodeAction) bool { return a.Name == action })
-	return t.Started>>i&1 != 0
+func isPossible(m *machine.Machine, step tracelog.Step, state []byte) bool {
+	_, err := m.Execute(&step, state)
+	return !errors.Is(err, machine.ErrDisabled)
 }
 
 // expiry returns the step of an expiry, as a trace and as a property would have it.

@@ -25,6 +25,8 @@ const (
 	driftNote
 	clockNote
 	leaseNote
+	timeoutNote
+	restartNote
 )
 
 // note records the first sentence of a kind, unless it is empty.
@@ -81,6 +83,8 @@ func (c *checker) allNotes() (sentences []string) {
 	if c.result.FirstInvalid == nil {
 		c.noteLosses(messages)
 		c.noteBreaks()
+		c.noteBudget(timeoutNote, model.Timeouts)
+		c.noteBudget(restartNote, model.Restarts)
 	}
 	c.noteDrift()
 	c.noteClocks()
@@ -89,6 +93,13 @@ func (c *checker) allNotes() (sentences []string) {
 		sentences = append(sentences, c.notes[kind])
 	}
 	return sentences
+}
+
+// noteBudget is for those that only bound a search, and that any long run exceeds.
+func (c *checker) noteBudget(kind noteKind, b model.Budget) {
+	if limit, isLimited := c.Sys.Budgets[b]; isLimited && c.spent[b] > limit {
+		c.note(kind, fmt.Sprintf("the run has more %s than a search of the system tries: %d, and not %d (--max-%[1]s)", b, c.spent[b], limit))
+	}
 }
 
 // noteLosses counts the messages that a fair run delivers, and that the nodes will not.

@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -109,4 +110,25 @@ func TestOtherTicksAreNoted(t *testing.T) {
 	r.expectNote("")
 	r.lastHead(2).Tick = time.Minute
 	r.expectNote("a tick lasts 1s for agent 1 and 1m0s for agent 2")
+}
+
+func TestARunBeyondTheBudgetsOfASearchHasNotes(t *testing.T) {
+	sys := tills(model.Bag)
+	sys.Lossy, sys.Budgets = true, map[model.Budget]int{model.Timeouts: 1, model.Restarts: 1, model.Wipes: 1}
+	r := newRun(t, sys)
+	for range 3 {
+		r.tick(1)
+		r.commit(1)
+		r.reincarnate(1, tracelog.Restart)
+	}
+	want := []string{
+		"the run has more timeouts than a search of the system tries: 3, and not 1 (--max-timeouts)",
+		"the run has more restarts than a search of the system tries: 3, and not 1 (--max-restarts)",
+	}
+	if report := check(t, sys, r.write()); report.Verdict != Valid || !slices.Equal(report.Notes, want) {
+		t.Errorf("the run is %s, with the notes %q", report.Verdict, report.Notes)
+	}
+	r.reincarnate(1, tracelog.Wipe)
+	r.reincarnate(1, tracelog.Wipe)
+	verdicts(t, check(t, sys, r.write()), Invalid)
 }

@@ -24,11 +24,12 @@ type propertyChecker struct {
 	result  *Report // receives the results
 	misuse  error   // of package model by a property; then there is no verdict
 
+	isStopped bool                        // no property is evaluated any more
+	awaited   map[model.ID]tracelog.Point // see gaps.go
+
 	traced        *world
 	lapsed, alive *world // nil until a node has been silent: see silence.go
 	silent        map[model.ID]*silence
-	futures       []future           // the first is the present world
-	returned      *silence           // that the current step ends, or nil
 	excused       map[string]*excuse // by property, if it has failed only because of a lease that had ended
 	observed      []countedExpiry    // those that have changed the observer of the lapsed world
 	leaseDoubt    string             // see doubtAboutLeases
@@ -57,17 +58,20 @@ func newPropertyChecker(m *machine.Machine, n *network, r *Report) *propertyChec
 		Machine: m, prober: m.Prober(), network: n, result: r,
 		traced: &world{states: make([]any, agents), guesses: make([]string, agents)},
 		silent: map[model.ID]*silence{}, excused: map[string]*excuse{}, bytes: make([][]byte, agents),
+		awaited: map[model.ID]tracelog.Point{},
 	}
 }
 
 // stop ends the evaluation of properties. The first reason is reported.
 func (c *propertyChecker) stop(reason string) {
-	c.result.NotJudged = cmp.Or(c.result.NotJudged, reason)
+	if !c.isStopped {
+		c.isStopped, c.result.NotJudged = true, reason
+	}
 }
 
 // step applies a durable step and evaluates the properties in the state after it.
 func (c *propertyChecker) step(r *record, after []byte, choice string) {
-	if c.result.NotJudged != "" {
+	if c.isStopped {
 		return
 	}
 	after, err := c.Adopt(r.Agent, after, r.machine) // properties read the types of the system
@@ -75,26 +79,56 @@ func (c *propertyChecker) step(r *record, after []byte, choice string) {
 		c.stop(fmt.Sprintf("agent %d has run with other parameters, and its state does not fit this system: %v", r.Agent, err))
 		return
 	}
+	state, encodedBefore := c.States[r.Agent-1].MustDecode(string(after)), c.bytes[r.Agent-1]
+	c.bytes[r.Agent-1] = after
 	if !c.begun {
 		c.begins = append(c.begins, r)
-		c.setState(r.Agent, after)
+		c.traced.states[r.Agent-1] = state
 		return
 	}
-	t := transition{record: r, isChange: !bytes.Equal(c.bytes[r.Agent-1], after) || c.isObserved(r.Agent)}
-	c.endSilence(r.Agent)
-	t.before = c.views(c.network.clock - 1)
-	old, move := c.traced.states[r.Agent-1], c.move(r, choice)
-	c.setState(r.Agent, after)
-	c.record(r, move)
-	c.applyStep(r, model.Event{Move: move, Agent: r.Agent, Before: old, After: c.traced.states[r.Agent-1]})
-	if c.result.NotJudged == "" && c.result.Violation == nil {
-		t.after = c.views(c.network.clock)
+	t := &transition{record: r, from: c.traced, returned: c.endSilence(r.Agent)}
+	t.event = model.Event{Move: c.move(r, choice), Agent: r.Agent, After: state}
+	t.isChange = !bytes.Equal(encodedBefore, after) || c.isObserved(r.Agent)
+	t.traced = c.try(c.traced, t, nil)
+	c.traced = t.traced.world
+	if c.lapsed != nil {
+		t.alive = c.try(c.alive, t, nil)
+		defer c.advance(t)
+	}
+	areStatesKnown := c.arrive(t)
+	if !areStatesKnown {
+		return
+	}
+	c.record(r, t.event.Move)
+	c.judgeObserver(t)
+	if !c.isStopped && c.result.Violation == nil {
 		c.evaluate(t)
 	}
 }
 
-func (c *propertyChecker) setState(id model.ID, state []byte) {
-	c.traced.states[id-1], c.bytes[id-1] = c.States[id-1].MustDecode(string(state)), state
+// advance makes a step in the lapsed and the alive world. An observer that has failed in one world
+// goes on with its memory of another.
+func (c *propertyChecker) advance(t *transition) {
+	lapsed := c.try(c.lapsed, t, nil)
+	c.lapsed, c.alive = lapsed.world, t.alive.world
+	if t.excusing != nil {
+		c.lapsed = t.excusing
+		for _, s := range c.silences() {
+			s.hasExcused = true
+		}
+	}
+	if t.traced.err != nil {
+		c.traced.memory = c.lapsed.memory
+	} else if lapsed.err != nil {
+		c.lapsed.memory = c.traced.memory
+	}
+	if t.alive.err == nil {
+		return
+	}
+	c.alive.memory = c.lapsed.memory
+	if id, exists := c.firstMaybeAlive(); exists {
+		c.alive.memoryGuess = cmp.Or(c.alive.memoryGuess, whenDead(id))
+	}
 }
 
 // beginBefore evaluates the start state, if a step is the first after the beginnings.
@@ -102,7 +136,7 @@ func (c *propertyChecker) beginBefore(r *record) {
 	// In the model, an agent receives its start value when it begins.
 	isStartValue := r.Move == tracelog.Start && r.Seq == 2 && r.Incarnation == 0
 	isBeginning := r.Move == tracelog.Begin || isStartValue
-	if !c.begun && !isBeginning && c.result.NotJudged == "" {
+	if !c.begun && !isBeginning && !c.isStopped {
 		c.begin()
 	}
 }
@@ -110,17 +144,21 @@ func (c *propertyChecker) beginBefore(r *record) {
 // begin evaluates the start state.
 func (c *propertyChecker) begin() {
 	c.begun = true
-	last := c.begins[len(c.begins)-1]
 	for _, id := range c.Sys.Population() {
 		isOutside := c.network.outside[id]
 		if isOutside && c.isObserved(id) {
 			c.unknownMemory = fmt.Sprintf("it reads the observer, which sees %s, a stand-in", c.Sys.NameOf(id))
 		}
-		if !isOutside && c.traced.states[id-1] == nil {
+		_, isAwaited := c.awaited[id]
+		if !isOutside && !isAwaited && c.traced.states[id-1] == nil {
 			c.stop(fmt.Sprintf("agent %d never began", id))
 			return
 		}
 	}
+	if len(c.awaited) > 0 {
+		return
+	}
+	last := c.begins[len(c.begins)-1]
 	if o := c.Sys.Observer; o != nil {
 		c.checkObserver(last, c.setMemory(c.traced, o.Start()))
 		for _, id := range c.Sys.Population() {
@@ -135,9 +173,9 @@ func (c *propertyChecker) begin() {
 		}
 	}
 	c.setLabels(last)
-	if c.result.NotJudged == "" {
-		start := c.views(c.network.clock - 1)
-		c.evaluate(transition{record: last, before: start, after: start})
+	if !c.isStopped {
+		start := c.view(c.traced, c.network.clock-1, nil)
+		c.evaluate(&transition{record: last, traced: trial{before: start, after: start}})
 	}
 }
 

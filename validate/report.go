@@ -41,9 +41,11 @@ type Report struct {
 	FirstInvalid *Problem `json:"first_invalid"` // nil if there is none
 
 	// Judged is the number of durable steps after which properties were evaluated.
-	// NotJudged says why, if these are not all.
+	// NotJudged says why, if these are not all. JudgedFrom is the first step after a missing part of
+	// the traces at which all states were known, or nil.
 	Judged     int        `json:"judged"`
 	NotJudged  string     `json:"not_judged,omitempty"`
+	JudgedFrom *Place     `json:"judged_from,omitempty"`
 	Properties []Property `json:"properties"` // in the system's order
 	Violation  *Violation `json:"violation"`  // the first; nil if there is none
 

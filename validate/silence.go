@@ -16,77 +16,55 @@ import (
 
 // A node is silent from the time at which a countdown is due after the last durable step of an
 // incarnation. The model has no such state, and the node's last state can show a lease that has
-// ended. So the checker follows several worlds:
+// ended. So the checker follows two worlds besides the traced one:
 //
-//   - The traced world has only the steps in the traces.
-//   - In the lapsed world, silent nodes also lose their leases when these are due: see lapse.go. They
-//     store nothing new, and no message of theirs is in flight. The observer sees these steps.
-//   - The present world is the same, but its observer has not seen those of nodes that are back.
-//   - The alive world is like the lapsed one, except for the nodes whose traces just end. Such a file
-//     may be truncated, so the node makes each whole expiry there, and its messages are delayed.
-//
-// A property is violated if it fails in the traced world, and in the lapsed or the present one. So no
-// invented step causes a violation. The present world keeps an invented step from hiding what a
-// restart has lost. It does not count for a property that a lease has made fail before, because its
-// observer can remember that for ever. A property that fails only in the alive world is not judged.
-// The same goes for a Sometimes that is reached. A failure that only the lapsed world removes is named
-// in the report.
+//   - In the lapsed world, silent nodes lose their leases when these are due: see lapse.go. It can
+//     only excuse a failure of the traced world, by the rule in excuses.go.
+//   - In the alive world, a node whose trace just ends makes each whole expiry, and its messages are
+//     delayed, because the file may be truncated. A property that fails only there is not judged.
 
 // silence is the time in which a node has countdowns that are due, and makes no step.
 type silence struct {
 	lapse
-	mayBeAlive bool // its trace just ends: it has not stopped cleanly, and does not come back
-	hasTick    bool // its trace says how long a tick lasts
-	expiries   int
-	messages   int             // that were invented for it
-	counted    []countedExpiry // those that have changed its lapsed state
+	mayBeAlive  bool   // its trace just ends: it has not stopped cleanly, and does not come back
+	unknownTime string // why the traces do not say when its countdowns are due; empty if they do
+	hasSent     bool   // an expiry has removed something, and sent a message
+	hasExcused  bool   // its unstored changes have kept a property from failing
+	expiries    int
+	messages    int             // that were invented for it
+	counted     []countedExpiry // those that have changed its state
+	move        model.Move      // of the last of these
 
 	end    int64 // when the last countdown is due that ran after the last step
 	isOver bool  // that time has passed, so no lease of the traces counts any more
 }
 
 // After so many expiries of a silent node, its countdowns are not started again. The second limit
-// is for traces without the length of a tick, in which all expiries are due at once.
+// is for an unknown time, at which all expiries are due at once.
 const (
 	mostExpiries       = 100_000
 	mostExpiriesAtOnce = 100
 )
 
-// mostFutures limits the worlds that wait for the return of a silent node. Beyond it, an observer
-// keeps what it has seen of a silence.
-const mostFutures = 32
-
-// future is a world that becomes the present one when some silent nodes have come back. So it has no
-// invented steps of these.
-type future struct {
-	*world
-	without model.IDSet
-}
-
-// present returns the present world.
-func (c *propertyChecker) present() *world { return c.futures[0].world }
-
 // silenceOf returns the silence of an agent, which it begins if necessary.
 func (c *propertyChecker) silenceOf(cur *cursor) *silence {
 	if c.lapsed == nil {
 		c.lapsed, c.alive = c.traced.clone(), c.traced.clone()
-		c.futures = []future{{world: c.traced.clone()}}
 	}
 	id := cur.last.Agent
 	if c.silent[id] != nil {
 		return c.silent[id]
 	}
 	isStopped, comesBack := cur.ending()
-	c.silent[id] = &silence{
-		lapse: newLapse(cur.last, cur.after), mayBeAlive: !isStopped && !comesBack, hasTick: cur.last.tick > 0,
-		end: slices.MaxFunc(cur.countdowns, byDue).due,
+	s := &silence{lapse: newLapse(cur.last, cur.after), mayBeAlive: !isStopped && !comesBack, end: slices.MaxFunc(cur.countdowns, byDue).due}
+	switch {
+	case cur.last.tick == 0:
+		s.unknownTime = "its trace does not say how long a tick lasts"
+	case slices.ContainsFunc(cur.countdowns, func(c countdown) bool { return c.isUntraced }):
+		s.unknownTime = "a countdown has started in a missing part of its trace"
 	}
-	if comesBack && c.isObserved(id) && len(c.futures) < mostFutures {
-		for _, f := range c.futures {
-			c.futures = append(c.futures, future{f.clone(), f.without.With(id)})
-		}
-	}
-	return c.silent[id]
+	c.silent[id] = s
+	return s
 }
 
 // ending reports whether the incarnation of the agent's last durable step has stopped cleanly, and
@@ -109,8 +87,8 @@ func (c *cursor) ending() (isStopped, comesBack bool) {
 // invention is an expiry that no trace has.
 type invention struct {
 	machine.Outcome
-	guess   string // why the node could have done something else; empty if it could not
-	isWhole bool   // the lapsed state has all its changes
+	guess  string // why the node could have done something else; empty if it could not
+	isWork bool   // it stores something new
 }
 
 // invent makes an expiry in the states of a silence.
@@ -118,22 +96,20 @@ func (s *silence) invent(step tracelog.Step) (made invention) {
 	var hasChosen bool
 	var err error
 	made.Outcome, hasChosen, err = s.execute(step, s.alive)
-	if err == nil {
-		made.isWhole, err = s.follow(step.Action, made.Outcome)
-	}
 	if err != nil { // whatever the node has in memory can be a lease
 		s.alive = s.restarted(s.traced)
 		s.lapsed = s.alive
 		guess := fmt.Sprintf("%s, and its expiry %q cannot be repeated: %s", s.cause(), step.Action, firstLine(err))
 		return invention{Outcome: machine.Outcome{Timing: model.Timing{Stopped: math.MaxUint16}}, guess: guess}
 	}
+	made.isWork = s.follow(step.Action, made.After)
 	if hasChosen {
 		made.guess = s.cause()
 	}
 	limit := mostExpiries
-	if !s.hasTick {
+	if s.unknownTime != "" {
 		limit = mostExpiriesAtOnce
-		made.guess = s.cause() + ", and its trace does not say how long a tick lasts"
+		made.guess = s.cause() + ", and " + s.unknownTime
 	}
 	s.expiries++
 	if s.expiries > limit {
@@ -146,40 +122,42 @@ func (s *silence) invent(step tracelog.Step) (made invention) {
 // expire invents an expiry, and returns what it does to the countdowns of its node.
 func (c *propertyChecker) expire(s *silence, action string) model.Timing {
 	step, move := s.expiry(action)
-	id, before, lapsed := step.Agent, c.view(c.alive, c.network.clock-1, nil), s.lapsed
+	id, before, previous := step.Agent, c.view(c.alive, c.network.clock-1, nil), s.lapse
 	made := s.invent(step)
-	worlds := []*world{c.lapsed}
-	for _, f := range c.futures {
-		if !f.without[id] {
-			worlds = append(worlds, f.world)
-		}
+	hasLapsed := !bytes.Equal(previous.lapsed, s.lapsed)
+	s.hasSent = s.hasSent || (hasLapsed && !made.isWork && len(made.Sent) > 0)
+	if !bytes.Equal(previous.alive, s.alive) {
+		s.counted, s.move = withExpiries(s.counted, countedExpiry{id, action}), move
 	}
-	if !s.mayBeAlive {
-		worlds = append(worlds, c.alive)
+	var seen []tracelog.Sent // an observer can follow a lease by its messages
+	if !made.isWork {
+		seen = made.Sent
 	}
 	c.addGuess(c.lapsed, id, made.guess)
 	memory := c.lapsed.memory
-	for _, w := range worlds {
-		switch {
-		case made.isWhole: // an observer can follow a lease by its messages
-			c.applyInvented(w, s, move, s.lapsed, made.Sent)
-		case !bytes.Equal(lapsed, s.lapsed):
-			c.applyInvented(w, s, move, s.lapsed, nil)
-		}
-	}
-	if !bytes.Equal(lapsed, s.lapsed) {
-		s.counted = withExpiry(s.counted, countedExpiry{id, action})
+	if hasLapsed || !made.isWork {
+		c.applyInvented(c.lapsed, s, move, s.shown(), seen)
 	}
 	if !reflect.DeepEqual(memory, c.lapsed.memory) {
-		c.observed = withExpiry(c.observed, countedExpiry{id, action})
+		c.observed = withExpiries(c.observed, countedExpiry{id, action})
 	}
-	if s.mayBeAlive {
-		c.addGuess(c.alive, id, made.guess)
-		c.applyInvented(c.alive, s, move, s.alive, made.Sent)
-		c.delay(s, made.Sent)
-		c.judgeExpiry(id, before, c.view(c.alive, c.network.clock-1, nil))
+	if !s.mayBeAlive {
+		c.applyInvented(c.alive, s, move, s.unstored(), seen)
+		return made.Timing
 	}
+	c.addGuess(c.alive, id, made.guess)
+	c.applyInvented(c.alive, s, move, s.alive, made.Sent)
+	c.delay(s, made.Sent)
+	c.judgeExpiry(id, before, c.view(c.alive, c.network.clock-1, nil))
 	return made.Timing
+}
+
+// shown returns the state of the node in the lapsed world.
+func (s *silence) shown() []byte {
+	if s.hasExcused {
+		return s.unstored()
+	}
+	return s.lapsed
 }
 
 // adopt returns a state of a silence as properties read it.
@@ -194,12 +172,14 @@ func (c *propertyChecker) adopt(s *silence, state []byte) (any, error) {
 
 // applyInvented gives a silent node a state in a world, and shows that step to the observer.
 func (c *propertyChecker) applyInvented(w *world, s *silence, move model.Move, state []byte, sent []tracelog.Sent) {
+	id := s.last.Agent
 	after, err := c.adopt(s, state)
 	if err != nil {
-		c.addGuess(w, move.From, fmt.Sprintf("%s, and %v", s.cause(), err))
+		c.addGuess(w, id, fmt.Sprintf("%s, and %v", s.cause(), err))
 		return
 	}
-	if c.apply(w, model.Event{Move: move, Agent: move.From, After: after}, sent) != nil {
+	err = c.apply(w, model.Event{Move: move, Agent: id, After: after}, sent)
+	if err != nil {
 		w.memoryGuess = cmp.Or(w.memoryGuess, s.cause())
 	}
 }
@@ -223,40 +203,14 @@ func (c *propertyChecker) delay(s *silence, sent []tracelog.Sent) {
 	}
 }
 
-// endSilence precedes a step of an agent. If that ends a silence, it is a restart or a wipe. What the
-// expiries have gained in memory could hide what that step forgets, so the step follows on the traced
-// state, without what they have taken away. In the present world, that does not include what they
-// have sent away, because they have not.
-func (c *propertyChecker) endSilence(id model.ID) {
+// endSilence precedes a step of an agent. It returns the silence that the step ends, or nil.
+func (c *propertyChecker) endSilence(id model.ID) *silence {
 	s := c.silent[id]
-	c.returned = s
-	if s == nil {
-		return
+	if s != nil {
+		delete(c.silent, id)
+		c.lapsed.guesses[id-1] = ""
 	}
-	delete(c.silent, id)
-	isDue := func(f future) bool { return f.without[id] }
-	if slices.ContainsFunc(c.futures, isDue) {
-		c.futures = slices.DeleteFunc(c.futures, func(f future) bool { return !isDue(f) })
-	}
-	for i, f := range c.futures {
-		c.futures[i].without = f.without.Without(id)
-		c.setBare(f.world, s, s.quiet)
-	}
-	c.setBare(c.lapsed, s, s.lapsed)
-	c.setBare(c.alive, s, s.lapsed)
-}
-
-// setBare gives a silent node in a world the result of lapse.bare, or else its traced state.
-func (c *propertyChecker) setBare(w *world, s *silence, lost []byte) {
-	id := s.last.Agent
-	w.states[id-1], w.guesses[id-1] = c.traced.states[id-1], ""
-	bare, err := s.bare(lost)
-	if err != nil {
-		return
-	}
-	if state, err := c.adopt(s, bare); err == nil {
-		w.states[id-1] = state
-	}
+	return s
 }
 
 // doubtAboutLeases returns a sentence for a violation that may be due to a lease which has not ended,

@@ -457,6 +457,8 @@ func TestALeaseThatEndsWithABid(t *testing.T) {
 		return campaign(s)
 	}}})
 	sys := &model.System{Agents: []model.Node{rebids, rebids}, Properties: []model.Property{never(bothHold)}}
+	verdicts(t, episode(t, sys, "lead 1", "take 2"), Valid)
+	sys.Properties = []model.Property{never(haveOneTerm)}
 	if r := episode(t, sys, "lead 1", "take 2"); r.Verdict != Violated || !strings.Contains(fmt.Sprint(r.Notes), "ask whether its countdown is Running") {
 		t.Errorf("the report is %+v", r)
 	}

@@ -24,9 +24,11 @@ func (c *checker) execute(r *record) error {
 	if r.defect != "" {
 		return errors.New(r.defect)
 	}
-	if cur.executed == 0 && cur.index > 0 && s.missing {
+	isBeginning := cur.index == 0 && s.isFirst()
+	if cur.executed == 0 && s.missing && !isBeginning {
 		cur.gap = true
-		c.properties.stop(fmt.Sprintf("a part of the trace of agent %d is missing", r.Agent))
+		c.awaitSegment(s, missingPart(r.Agent))
+		c.awaitSenders(s)
 	}
 	before, err := c.stateBefore(cur, s, r)
 	if err != nil {
@@ -42,9 +44,7 @@ func (c *checker) execute(r *record) error {
 		return &mismatch{"it sends " + c.ListSent(r.Sent), "it sends " + c.ListSent(o.Sent)}
 	}
 	if r.Move == tracelog.Act && slices.Contains(machine.Actions(model.Timer, r.machine.Sys.Node(r.Agent)), r.Action) {
-		if err := c.spend(model.Timeouts); err != nil {
-			return err
-		}
+		c.spend(model.Timeouts)
 	}
 	durable := r.Seq <= s.durable
 	if durable {
@@ -60,7 +60,7 @@ func (c *checker) execute(r *record) error {
 		}
 		if durable && assumed {
 			c.result.Assumed++
-			c.properties.stop("the traces do not show who sent a message that was received")
+			c.awaitSending(r.Message.Ref.Point)
 		}
 	}
 	cur.state = o.After
@@ -94,13 +94,15 @@ func (c *checker) makeDurable(r *record, o machine.Outcome) {
 	c.properties.step(r, o.After, o.Chosen.Text)
 }
 
-// spend counts a fault or timeout, and returns an error if that exceeds its budget.
-func (c *checker) spend(b model.Budget) error {
+// spend counts a fault or timeout, and reports whether that exceeds its budget.
+func (c *checker) spend(b model.Budget) (isOver bool) {
 	c.spent[b]++
-	if limit, limited := c.Sys.Budgets[b]; limited && c.spent[b] > limit {
-		return fmt.Errorf("it exceeds the setting's budget of %d %s: raise it in System.Budgets (--max-%[2]s)", limit, b)
+	limit, isLimited := c.Sys.Budgets[b]
+	isOver = isLimited && c.spent[b] > limit
+	if isOver && c.result.Violation == nil && c.properties.noPath == "" {
+		c.properties.noPath = fmt.Sprintf("it has more %s than the setting's budget of %d", b, limit)
 	}
-	return nil
+	return isOver
 }
 
 // stateBefore returns the state in which a step was made: nil for a new agent, what the
@@ -150,8 +152,14 @@ func (c *checker) firstState(cur *cursor, s *segment, r *record) ([]byte, error)
 	if !slices.Contains(allowed, r.Agent) {
 		return nil, fmt.Errorf("the setting does not allow a %s of agent %d: add it to %s (--%[1]s) in the system of the nodes, and check that system", r.Move, r.Agent, field)
 	}
-	if err := c.spend(budget); err != nil || r.Move == tracelog.Wipe {
-		return nil, err
+	isOver := c.spend(budget)
+	limit := c.Sys.Budgets[budget]
+	isTolerated := r.Move == tracelog.Restart && limit > 0
+	if isOver && !isTolerated {
+		return nil, fmt.Errorf("it exceeds the setting's budget of %d %s: raise it in System.Budgets (--max-%[2]s)", limit, budget)
+	}
+	if r.Move == tracelog.Wipe {
+		return nil, nil
 	}
 	return c.diskState(cur, s, r)
 }
@@ -171,7 +179,7 @@ func (c *checker) diskState(cur *cursor, s *segment, r *record) ([]byte, error) 
 	isUntraced := r.Durable.Seq == 1 && r.Durable.Incarnation < r.Incarnation && !slices.ContainsFunc(cur.segments, hasIt)
 	switch _, last, incomplete := find(cur.segments, *r.Durable); {
 	case last == nil && (incomplete || isUntraced):
-		c.properties.stop(fmt.Sprintf("the traces do not show what agent %d had on its disk", r.Agent))
+		c.properties.await(r.Point, fmt.Sprintf("the traces do not show what agent %d had on its disk", r.Agent))
 		return found, nil
 	case last == nil:
 		return nil, fmt.Errorf("its disk names step %d as the last durable one, but the agent never made it", r.Durable.Seq)

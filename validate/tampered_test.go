@@ -79,7 +79,6 @@ func TestTamperedSteps(t *testing.T) {
 		{"a message that was not sent", nil, func(r *run) { r.at(3, 1, 2).Message.Ref.Index = 1 }, tracelog.Point{Agent: 3, Incarnation: 1, Seq: 2}, "agent 2 did not send it that message in its step"},
 		{"a fault that may not be", func(s *model.System) { s.Restart = nil }, nil, tracelog.Point{Agent: 3, Incarnation: 1, Seq: 1}, "the setting does not allow a restart of agent 3"},
 		{"a fault too many", func(s *model.System) { s.Budgets = map[model.Budget]int{model.Restarts: 0} }, nil, tracelog.Point{Agent: 3, Incarnation: 1, Seq: 1}, "it exceeds the setting's budget of 0 restarts"},
-		{"a timer too many", func(s *model.System) { s.Budgets = map[model.Budget]int{model.Timeouts: 1} }, nil, tracelog.Point{Agent: 2, Seq: 4}, "it exceeds the setting's budget of 1 timeouts"},
 		{"delivered twice", nil, func(r *run) {
 			r.wire, r.to = append(r.wire, *r.at(3, 1, 2).Message), append(r.to, 3)
 			r.deliver(len(r.wire) - 1)

@@ -24,8 +24,9 @@ type timeline struct {
 }
 
 type countdown struct {
-	action string
-	due    int64
+	action     string
+	due        int64
+	isUntraced bool // no trace has its start, so due is 0
 }
 
 // timeOf returns the time of a step that is its agent's next. No message arrives before it is sent,
@@ -33,7 +34,7 @@ type countdown struct {
 func (c *checker) timeOf(r *record) int64 {
 	t := &c.cursors[r.Agent].timeline
 	at := r.At + t.lag
-	if i := t.indexOf(r.Action); i >= 0 && r.tick > 0 {
+	if i := t.indexOf(r.Action); i >= 0 && r.tick > 0 && !t.countdowns[i].isUntraced {
 		at = min(at, t.countdowns[i].due)
 	}
 	if r.Message != nil && r.Message.Ref != nil {
@@ -53,9 +54,12 @@ func (c *checker) passTime(r *record, o machine.Outcome) {
 	now := c.timeOf(r)
 	c.properties.beginBefore(r)
 	c.expireUntil(now)
-	t := &c.cursors[r.Agent].timeline
+	cur := c.cursors[r.Agent]
+	t := &cur.timeline
 	if r.Seq == 1 {
 		t.countdowns = nil
+	} else if cur.executed == 1 {
+		t.countdowns = untracedCountdowns(r, cur.segments[cur.index].head.State)
 	}
 	t.lag = max(t.lag, now-r.At)
 	t.now, t.last, t.after = now, r, o.After
@@ -74,7 +78,7 @@ func (t *timeline) apply(timing model.Timing) {
 		}
 		if isStarted {
 			length := time.Duration(expiry.Ticks) * t.last.tick
-			t.countdowns = append(t.countdowns, countdown{expiry.Name, t.now + length.Microseconds()})
+			t.countdowns = append(t.countdowns, countdown{action: expiry.Name, due: t.now + length.Microseconds()})
 		}
 	}
 }
@@ -93,7 +97,7 @@ func byDue(a, b countdown) int { return cmp.Compare(a.due, b.due) }
 // expireUntil makes the expiries of the silent nodes that are due up to a time, in their order.
 func (c *checker) expireUntil(now int64) {
 	p := c.properties
-	for p.begun && p.result.NotJudged == "" {
+	for p.begun && !p.isStopped {
 		cur, next := c.nextOfSilent()
 		if cur == nil || next.due > now {
 			break

@@ -16,20 +16,21 @@
 // received their messages.
 //
 // Valid steps can still leave what a search has tried, for example because a message
-// was lost on a network that loses none. Report.Notes says so.
+// was lost on a network that loses none, or there are more timeouts than its budget. Report.Notes
+// says so.
 //
 // If a trace is missing or truncated, whatever depends on the missing part is
-// assumed to be valid, and counted. Package tracelog specifies the format.
+// assumed to be valid, and counted. Properties are evaluated wherever the states of all agents are
+// known, unless they need what has happened before. Package tracelog specifies the format.
 //
 // Properties are evaluated after every durable step, in one order of all steps:
 // each agent's steps in their order, a delivery after its sending, and otherwise
 // by the nodes' clocks. A property of several agents might fail in another order.
 //
 // A countdown counts until it is due, also if its node is paused or its trace ends before that. The
-// last state of such a node can show a lease that has ended, so a failure counts only if the
-// property also fails after the node's expiries, or after its restart. If a trace ends without a
-// clean stop, a property is not judged where its result depends on whether the node was still
-// alive.
+// last state of such a node can show a lease that has ended, so a failure that ends with the lease
+// does not count: see Report.Assumes. If a trace ends without a clean stop, a property is not judged
+// where its result depends on whether the node was still alive.
 package validate
 
 import (
@@ -140,7 +141,7 @@ func (c *checker) addCursors(agents map[model.ID][]*segment) error {
 		segments := join(agents[id])
 		c.ids, c.cursors[id] = append(c.ids, id), &cursor{segments: segments, gap: segments[0].missing}
 		if !segments[0].isFirst() {
-			c.properties.stop(fmt.Sprintf("the beginning of the trace of agent %d is missing", id))
+			c.awaitSegment(segments[0], fmt.Sprintf("the beginning of the trace of agent %d is missing", id))
 		}
 	}
 	return nil

@@ -66,38 +66,18 @@ func (c *propertyChecker) observe(w *world, e model.Event, sent []tracelog.Sent)
 	return c.setMemory(w, next)
 }
 
-// applyStep applies a durable step to all worlds. A failure of the observer is judged like that of a
-// property.
-func (c *propertyChecker) applyStep(r *record, e model.Event) {
-	err := c.observe(c.traced, e, r.Sent)
-	if c.lapsed == nil {
-		c.checkObserver(r, err)
-		return
-	}
-	failsLapsed, failsAlive := c.apply(c.lapsed, e, r.Sent) != nil, c.apply(c.alive, e, r.Sent) != nil
-	failsPresent := false
-	for i, f := range c.futures { // their observers know this agent only by its traced states
-		f.states[e.Agent-1] = e.After
-		fails := c.observe(f.world, e, r.Sent) != nil
-		if i == 0 {
-			failsPresent = fails && c.excused[noPanic] == nil
-		}
-	}
-	switch {
-	case err != nil && (failsLapsed || failsPresent):
-		c.checkObserver(r, err)
-	case err != nil:
-		c.excuse(noPanic, r, reads{agents: model.IDSet{r.Agent: true}, hasObserver: true})
-		c.traced.memory = c.lapsed.memory
-	case failsLapsed:
-		c.lapsed.memory = c.traced.memory
-	}
-	if id, exists := c.firstMaybeAlive(); failsAlive && exists {
-		c.alive.memoryGuess = cmp.Or(c.alive.memoryGuess, whenDead(id))
-	}
-	if failsAlive {
-		c.alive.memory = c.lapsed.memory
-	}
+// trial is a durable step in one world.
+type trial struct {
+	before, after stepper.View
+	world         *world // after the step
+	err           error  // of the observer
+}
+
+// try makes a step in a copy of a world, in which some agents have crashed.
+func (c *propertyChecker) try(w *world, t *transition, crashed model.IDSet) trial {
+	after := w.clone()
+	err := c.apply(after, t.event, t.Sent)
+	return trial{c.view(w, c.network.clock-1, crashed), c.view(after, c.network.clock, crashed), after, err}
 }
 
 func (c *propertyChecker) checkObserver(r *record, err error) {
@@ -115,49 +95,6 @@ func (c *propertyChecker) setMemory(w *world, memory any) error {
 	}
 	w.memory = normal
 	return nil
-}
-
-// views shows the worlds at one moment. All but traced are nil until a node has been silent.
-type views struct {
-	traced, present, alive model.View
-	lapsed                 *stepper.View
-
-	// crashed is the traced world in which the nodes have crashed whose traces just end, and whose
-	// leases are over. It is nil if there is no such node.
-	crashed model.View
-}
-
-// views returns the current state as properties read it, at a time of the network's clock.
-func (c *propertyChecker) views(time int) views {
-	v := views{traced: c.view(c.traced, time, nil)}
-	if c.alive == nil {
-		return v
-	}
-	v.alive, v.lapsed = c.view(c.alive, time, nil), new(c.view(c.lapsed, time, nil))
-	v.present = c.view(c.present(), time, nil)
-	var crashed model.IDSet
-	for id, s := range c.silent { //tidy:unordered it is a set
-		if s.isOver && s.mayBeAlive {
-			crashed = crashed.With(id)
-		}
-	}
-	if len(crashed) > 0 {
-		v.crashed = c.view(c.traced, time, crashed)
-	}
-	return v
-}
-
-// withStates returns a view in which some agents have other states.
-func withStates(v *stepper.View, states map[model.ID]any) stepper.View {
-	other := *v
-	other.Local = func(id model.ID) model.Local {
-		local := v.Local(id)
-		if state, isOther := states[id]; isOther {
-			local.State = state
-		}
-		return local
-	}
-	return other
 }
 
 // lack records that a property has read what no trace shows, unless the reason is empty.
@@ -186,6 +123,9 @@ func (c *propertyChecker) view(of *world, time int, crashed model.IDSet) stepper
 		Network: func() []model.Message[any] {
 			if len(c.result.Outside) > 0 {
 				c.lack("it reads the network, and no trace shows the messages of stand-ins there")
+			}
+			if c.result.NotJudged != "" {
+				c.lack("it reads the network, and " + c.result.NotJudged)
 			}
 			if c.network.connections.hasBroken {
 				c.lack("it reads the network, and " + hiddenBreaks)

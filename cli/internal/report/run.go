@@ -153,6 +153,9 @@ func writeTraces(p *terminal.Page, r *validate.Report, sys *model.System) {
 		p.Line("")
 		p.Wrap("The properties were evaluated after "+plural(r.Judged, "step")+" only: "+printable.Line(r.NotJudged)+".", 0)
 	}
+	if r.JudgedFrom != nil {
+		p.Wrap("All states are known at "+printable.Line(r.JudgedFrom.String())+".", 0)
+	}
 	for _, note := range r.Notes {
 		p.Line("")
 		p.Wrap("note: "+printable.Line(note), 0)
@@ -263,7 +266,12 @@ func uncheckedText(r *validate.Report, sys *model.System) (text string) {
 	if len(r.Notes) > 0 {
 		text += "; but no search has tried what the notes name"
 	}
-	if r.NotJudged != "" {
+	switch {
+	case !HasJudged(r):
+		return text + "; no property was judged"
+	case r.JudgedFrom != nil:
+		text += "; properties were judged only where all states are known"
+	case r.NotJudged != "":
 		return text + "; not all properties were evaluated to the end"
 	}
 	var names []string
@@ -278,6 +286,11 @@ func uncheckedText(r *validate.Report, sys *model.System) (text string) {
 		text += "; not judged: " + printable.Enumerate(names, "and")
 	}
 	return text
+}
+
+// HasJudged reports whether the traces decide any property.
+func HasJudged(r *validate.Report) bool {
+	return slices.ContainsFunc(r.Properties, func(q validate.Property) bool { return q.NotJudged == "" })
 }
 
 // leaseText returns the clause for a verdict that rests on expiries which no trace has, or "".
