@@ -96,7 +96,7 @@ func TestTheWholeProofOfAFixLeavesTimeForTheSmallerOne(t *testing.T) {
 	const floors = 14_000
 	o := explorer.Options{Effort: 1, Aim: explorer.AimAtHolds, MaxTime: time.Hour, Progress: func(p explorer.Progress) {
 		if p.Proved != "" {
-			time.Sleep(21 * time.Minute)
+			<-time.After(21 * time.Minute)
 		}
 	}}
 	synctest.Test(t, func(t *testing.T) {

@@ -19,17 +19,24 @@ type office struct {
 
 // officer leads for three ticks after a client's message.
 type officer struct {
-	expire func(s *office)
+	storesRole bool
+	expire     func(s *office)
 }
 
 func (officer) Fresh(model.ID, []model.ID, int) (office, []message) { return office{}, nil }
 
 func (o officer) Persist(s office) office {
+	if o.storesRole {
+		return office{Role: s.Role, Term: s.Term}
+	}
 	return office{Term: s.Term}
 }
 
 // Restart never resumes a lease.
 func (officer) Restart(_ model.ID, _ []model.ID, _ int, s office) (office, []message) {
+	if s.Role == "leader" {
+		s.Role = "recovering"
+	}
 	return s, nil
 }
 
@@ -92,6 +99,20 @@ func failOver(t *testing.T, o officer) {
 	if r.Verdict != validate.Valid || r.Properties[0].Verdict != "holds" {
 		t.Errorf("the run is %s, with %+v", r.Verdict, r.Properties[0])
 	}
+}
+
+// It relies on the end of a stopped node's lease, whose expiry starts its countdown again.
+func TestLeaseEndsWithACampaign(t *testing.T) {
+	failOver(t, officer{expire: func(s *office) {
+		s.Role = ""
+		s.Term++
+		s.Lease.Start()
+	}})
+}
+
+// It relies on the end of a stopped node's lease, whose expiry stores a role that is not zero.
+func TestLeaseEndsWithAStoredRole(t *testing.T) {
+	failOver(t, officer{storesRole: true, expire: func(s *office) { s.Role = "follower" }})
 }
 
 // It relies on the end of a stopped node's lease in memory, whose expiry also stores a new term.

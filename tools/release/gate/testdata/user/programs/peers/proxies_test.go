@@ -1,13 +1,16 @@
 package peers
 
 import (
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
@@ -59,5 +62,30 @@ func TestProxyRedirectsAndFails(t *testing.T) {
 			proxy.ServeHTTP(w, r)
 		}
 	})
+	exchange(t, one, two)
+}
+
+// A proxy limits the size of a body. It relies on the node giving up a message above 16 MiB that is
+// rejected, which a lossy system allows, so that later messages still arrive.
+func TestRejectedHugeMessageHoldsUpNoOthers(t *testing.T) {
+	two, proxy := receiver(t)
+	var hasRejected atomic.Bool
+	one := sender(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.ContentLength <= 1<<19 {
+			proxy.ServeHTTP(w, r)
+			return
+		}
+		_, _ = io.Copy(io.Discard, r.Body)
+		http.Error(w, "too large", http.StatusRequestEntityTooLarge)
+		hasRejected.Store(true)
+	})
+	check(t, one.Send(t.Context(), strings.Repeat("x", 17<<20)))
+	deadline := time.Now().Add(patience)
+	for !hasRejected.Load() {
+		if time.Now().After(deadline) {
+			t.Fatal("the huge message was not sent")
+		}
+		time.Sleep(5 * time.Millisecond)
+	}
 	exchange(t, one, two)
 }
