@@ -58,6 +58,7 @@ func (c *propertyChecker) excuse(property string, t *transition) {
 		}
 	}
 	if c.reads.hasObserver {
+		c.isObserverExcused = true
 		x.expiries = withExpiries(x.expiries, c.observed...)
 	}
 }

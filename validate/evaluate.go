@@ -204,7 +204,8 @@ func (c *propertyChecker) conclude() {
 			q.Verdict = notJudged
 		case q.Verdict == "not reached" && c.result.JudgedFrom != nil:
 			q.Verdict, q.NotJudged = notJudged, "it can have been reached in a missing part of the traces"
-		case q.Verdict == notJudged:
+		case q.Verdict == notJudged, q.Tested == 0 && c.result.JudgedFrom != nil:
+			q.Verdict = notJudged
 			q.NotJudged = cmp.Or(c.result.NotJudged, "the agents have only begun")
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/caulk-go/caulk/model"
@@ -13,7 +14,7 @@ import (
 // makes the step again, with other states of the silent nodes. The first rule that applies counts:
 //
 //  1. It passes without what the expiries have only removed: it is excused.
-//  2. It needs the very term that a node has stored, as two leaders in one term do: it stands.
+//  2. It needs a stored term that the stepping node has too, as two leaders in one term do: it stands.
 //  3. It passes with the changes that the expiries make in memory, and also after a restart: it is
 //     excused.
 //  4. It passes only with what they would store, and needs no term: it is not judged.
@@ -51,6 +52,21 @@ func (c *propertyChecker) silences() []*silence {
 	return slices.SortedFunc(maps.Values(c.silent), func(a, b *silence) int { return cmp.Compare(a.last.Agent, b.last.Agent) })
 }
 
+// withSilences returns a traced world with the expiries of the nodes that are still silent.
+func (c *propertyChecker) withSilences(traced *world) *world {
+	w := traced.clone()
+	for _, s := range c.silences() {
+		c.addGuess(w, s.last.Agent, c.lapsed.guesses[s.last.Agent-1])
+		for _, show := range s.effects {
+			show(w)
+		}
+		if s.hasExcused {
+			c.applyInvented(w, s, s.move, s.shown(), nil)
+		}
+	}
+	return w
+}
+
 // retry makes a step in the lapsed world, with a reading of its silent nodes.
 func (c *propertyChecker) retry(name string, t *transition, read reading) trial {
 	w := c.lapsed.clone()
@@ -65,42 +81,44 @@ func (c *propertyChecker) retry(name string, t *transition, read reading) trial 
 	}
 	// No expiry may hide what a restart forgets, unless the property is known to depend on a lease.
 	if s := t.returned; s != nil && c.excused[name] == nil {
-		state := s.lapsed
-		if s.hasSent { // that message has never left
-			state = s.traced
-		}
-		set(s, state, s.move)
+		set(s, s.lapsed, s.move)
 	}
 	return c.try(w, t, nil)
 }
 
 // review applies the rules to a failure in the traced world. A doubt says why it is not judged.
 func (c *propertyChecker) review(name string, t *transition, ask question) (stands bool, doubt string) {
-	lapsed := ask(c.retry(name, t, asLapsed))
+	lapsed, isFirst := ask(c.retry(name, t, asLapsed)), c.excused[name] == nil
+	if isFirst && t.returned != nil {
+		canMissMessages := t.returned.hasSent || c.reads.hasObserver // they have never left
+		if canMissMessages && ask(c.try(c.withSilences(t.from), t, nil)).decides {
+			return true, ""
+		}
+	}
 	if !lapsed.decides {
 		return false, cmp.Or(lapsed.unknown, lapsed.guess)
 	}
 	passes := func(read reading) bool { return !ask(c.retry(name, t, read)).decides }
-	var passesEarlier, passesLater bool
+	var needsTerm, needsSameTerm bool
 	for _, s := range c.silences() {
-		earlier, later := s.withOtherTerms()
-		withEarlier, withLater := passes(only(s, earlier)), passes(only(s, later))
-		if withEarlier && withLater {
-			return true, ""
+		for _, value := range []func(change) reflect.Value{change.earlier, change.later} {
+			state, isShared := s.withTerms(value, t.event.After)
+			if passes(only(s, state)) {
+				needsTerm, needsSameTerm = true, needsSameTerm || isShared
+			}
 		}
-		passesEarlier, passesLater = passesEarlier || withEarlier, passesLater || withLater
 	}
 	next := c.retry(name, t, asUnstored)
 	unstored := ask(next)
 	switch {
+	case needsSameTerm && isFirst:
+		return true, ""
 	case !unstored.decides && passes(c.asRestarted):
 		doubt = cmp.Or(unstored.unknown, unstored.guess)
-		// The later term can be another node's by chance, and an observer can reject an earlier one.
-		isObserved := passesLater && c.reads.hasObserver
-		if passesEarlier || isObserved {
+		if needsSameTerm { // the stepping node can be a bystander of an older failure
 			doubt = unwritten
 		}
-	case unstored.decides && !passesEarlier && !passesLater && passes(asAlive):
+	case unstored.decides && !needsTerm && passes(asAlive):
 		doubt = unwritten
 		next.world.memory = c.retry(name, t, asAlive).world.memory
 	default:

@@ -10,6 +10,7 @@ import (
 type post struct {
 	Role    string
 	Term    int
+	Won     int // a copy of the term, in memory
 	Timeout model.Countdown
 }
 
@@ -41,6 +42,7 @@ func (o official) Restart(_ model.ID, _ []model.ID, _ int, s post) (post, coins)
 func (o official) Actions() []model.Action[post, coin] {
 	take := func(s post) (post, coins, bool) {
 		s.Role, s.Term = "leader", s.Term+1
+		s.Won = s.Term
 		s.Timeout.Start()
 		return s, nil, true
 	}
@@ -69,23 +71,26 @@ func TestFailovers(t *testing.T) {
 
 	cases := map[string]silenceCase{}
 	for name, c := range map[string]struct {
-		agent              official
-		fails              func(a, b post) bool
-		want, withObserver string
+		agent official
+		fails func(a, b post) bool
+		want  string
 	}{
-		"the role is cleared":             {official{}, bothLead, "holds", "holds"},
-		"the role gets a name":            {official{expiresAs: "follower"}, bothLead, "holds", "holds"},
-		"it ends with a new term":         {official{raises: true}, bothLead, "holds", "holds"},
-		"it ends with a campaign":         {official{raises: true, recurs: true}, bothLead, "holds", "holds"},
-		"it ends with a candidate":        {raft, bothLead, "holds", "holds"},
-		"a restart ends the stored role":  {official{expiresAs: "follower", restartsAs: "recovering"}, bothLead, "holds", "holds"},
-		"a restart resumes the role":      {official{expiresAs: "follower", restartsAs: "leader"}, bothLead, notJudged, notJudged},
-		"only a campaign would end it":    {resumes, bothLead, notJudged, notJudged},
-		"the timeout ends nothing":        {official{expiresAs: "leader", recurs: true}, bothLead, "violated", "violated"},
-		"a leader of an earlier term":     {raft, isDeposed, "holds", notJudged},
-		"two leaders in a term":           {raft, leadOneTerm, "violated", "violated"},
-		"the same, with a single timeout": {official{raises: true}, leadOneTerm, "violated", "violated"},
-		"the same, with a stored role":    {resumes, leadOneTerm, "violated", "violated"},
+		"the role is cleared":              {official{}, bothLead, "holds"},
+		"the role gets a name":             {official{expiresAs: "follower"}, bothLead, "holds"},
+		"it ends with a new term":          {official{raises: true}, bothLead, "holds"},
+		"it ends with a campaign":          {official{raises: true, recurs: true}, bothLead, "holds"},
+		"it ends with a candidate":         {raft, bothLead, "holds"},
+		"a restart ends the stored role":   {official{expiresAs: "follower", restartsAs: "recovering"}, bothLead, "holds"},
+		"a restart resumes the role":       {official{expiresAs: "follower", restartsAs: "leader"}, bothLead, notJudged},
+		"only a campaign would end it":     {resumes, bothLead, notJudged},
+		"the timeout ends nothing":         {official{expiresAs: "leader", recurs: true}, bothLead, "violated"},
+		"a leader of an earlier term":      {raft, isDeposed, "holds"},
+		"two winners of a term":            {raft, func(a, b post) bool { return bothLead(a, b) && a.Won == b.Won }, "violated"},
+		"a successor without a later term": {raft, func(a, b post) bool { return bothLead(a, b) && b.Term <= a.Term }, "violated"},
+		"a role that needs its term":       {raft, func(a, b post) bool { return bothLead(a, b) && a.Won == a.Term && b.Term == 2 }, "holds"},
+		"two leaders in a term":            {raft, leadOneTerm, "violated"},
+		"the same, with a single timeout":  {official{raises: true}, leadOneTerm, "violated"},
+		"the same, with a stored role":     {resumes, leadOneTerm, "violated"},
 	} {
 		then := []string{"take"}
 		if c.agent.restartsAs != "leader" {
@@ -93,7 +98,7 @@ func TestFailovers(t *testing.T) {
 		}
 		cases[name] = silenceCase{agent: model.Of(c.agent), property: neverInPosts(c.fails), then: then, want: c.want}
 		hasFailed := never(func(v model.View) bool { return model.ObserverOf[register](v).HasFailed })
-		cases[name+", observed"] = silenceCase{agent: model.Of(c.agent), property: hasFailed, observer: registering(c.fails), then: then, want: c.withObserver}
+		cases[name+", observed"] = silenceCase{agent: model.Of(c.agent), property: hasFailed, observer: registering(c.fails), then: then, want: c.want}
 	}
 	cases["the property asks the countdown"] = silenceCase{agent: model.Of(resumes), property: neverInPosts(bothRun), then: restarts, want: "holds"}
 	checkSilences(t, cases)

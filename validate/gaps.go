@@ -85,6 +85,22 @@ func (c *checker) awaitSenders(s *segment) {
 	}
 }
 
+// awaitExpiries follows a durable step. If an agent's next step can come after an expiry of unknown
+// time, its state can show a lease that has ended.
+func (c *checker) awaitExpiries(cur *cursor) {
+	ahead := *cur
+	next := ahead.next()
+	if next == nil || len(cur.countdowns) == 0 {
+		return
+	}
+	followsGap := ahead.index > cur.index && ahead.segments[ahead.index].missing
+	i := cur.indexOf(next.Action)
+	isUntraced := i >= 0 && cur.countdowns[i].isUntraced
+	if followsGap || isUntraced {
+		c.properties.await(next.Point, missingPart(next.Agent))
+	}
+}
+
 // untracedCountdowns returns those that run in the state before a step. They can be due at any time.
 func untracedCountdowns(r *record, state []byte) (running []countdown) {
 	for _, expiry := range model.Countdowns(r.machine.Sys.Node(r.Agent)) {

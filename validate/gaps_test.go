@@ -75,3 +75,20 @@ func TestALeaseFromAMissingPartIsNotJudged(t *testing.T) {
 		t.Errorf("the verdicts are %s", got)
 	}
 }
+
+func TestALeaseThatEndsAtAnUnknownTimeIsNoViolation(t *testing.T) {
+	sys := lessees()
+	r := newRun(t, sys)
+	r.act(0, 1, "take")
+	r.rotate(1)
+	r.act(1, 1, "call 2")
+	r.act(2.5, 2, "take")
+	r.act(3, 1, "lease ends") // the node was paused
+	r.rotate(1)
+	r.act(3.5, 1, "call 2")
+	for _, name := range []string{"agent-1.1.jsonl", "agent-1.2.jsonl"} {
+		if got := checkWithout(t, sys, r, name); !strings.HasPrefix(got, "holds") {
+			t.Errorf("without %s, the verdicts are %s", name, got)
+		}
+	}
+}

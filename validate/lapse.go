@@ -138,18 +138,37 @@ func (l *lapse) unstored() []byte {
 	})
 }
 
-// withOtherTerms returns the lapsed state twice, with other values in the fields in which expiries
-// have stored something new: those of a new agent, and the latest. A flag or a name is no term.
-func (l *lapse) withOtherTerms() (earlier, later []byte) {
-	with := func(value func(change) reflect.Value) []byte {
-		return l.mix(l.traced, l.alive, func(c change) {
-			isLabel := c.field.Kind() == reflect.Bool || c.field.Kind() == reflect.String
-			if c.isStored() && c.storesNews() && !isLabel {
-				c.field.Set(value(c))
-			}
-		})
+func (c change) earlier() reflect.Value { return c.fresh }
+func (c change) later() reflect.Value   { return c.after }
+
+// withTerms returns the lapsed state with other values where expiries would store something new, and
+// in the copies of these terms. A flag or a name is no term. It reports whether another state has
+// one of the old terms in the same field.
+func (l *lapse) withTerms(value func(change) reflect.Value, other any) (state []byte, isShared bool) {
+	var terms []change
+	moved := l.decode(l.mix(l.traced, l.alive, func(c change) {
+		isLabel := c.field.Kind() == reflect.Bool || c.field.Kind() == reflect.String
+		if c.isStored() && c.storesNews() && !isLabel {
+			c.field.Set(value(c))
+			terms = append(terms, c)
+		}
+	}))
+	if reflect.TypeOf(other) != moved.Type() {
+		return l.encode(moved), false
 	}
-	return with(func(c change) reflect.Value { return c.fresh }), with(func(c change) reflect.Value { return c.after })
+	eachField(func(f []reflect.Value) {
+		field, old, ofOther := f[0], f[1], f[2]
+		if !isSame(old, ofOther) {
+			return
+		}
+		isShared = isShared || !isSame(field, old)
+		for _, c := range terms {
+			if isSame(old, c.before) && !old.IsZero() && field.Type() == c.after.Type() {
+				field.Set(value(c))
+			}
+		}
+	}, moved, l.decode(l.lapsed), variable(moved.Type(), other))
+	return l.encode(moved), isShared
 }
 
 // withoutCountdown returns a state in which the countdown of an expiry does not run. No type says which

@@ -34,6 +34,8 @@ type propertyChecker struct {
 	observed      []countedExpiry    // those that have changed the observer of the lapsed world
 	leaseDoubt    string             // see doubtAboutLeases
 
+	isObserverExcused bool // that of the traced world can remember a failure for ever
+
 	bytes  [][]byte // the traced states, encoded
 	labels string   // of the agents, in the current state
 	begun  bool
@@ -116,6 +118,9 @@ func (c *propertyChecker) advance(t *transition) {
 		for _, s := range c.silences() {
 			s.hasExcused = true
 		}
+	}
+	if t.returned != nil && !c.isObserverExcused { // it forgets the expiries of a node that is back
+		c.lapsed = c.withSilences(c.traced)
 	}
 	if t.traced.err != nil {
 		c.traced.memory = c.lapsed.memory

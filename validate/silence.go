@@ -34,6 +34,7 @@ type silence struct {
 	messages    int             // that were invented for it
 	counted     []countedExpiry // those that have changed its state
 	move        model.Move      // of the last of these
+	effects     []func(*world)  // those that have changed the lapsed world
 
 	end    int64 // when the last countdown is due that ran after the last step
 	isOver bool  // that time has passed, so no lease of the traces counts any more
@@ -134,12 +135,17 @@ func (c *propertyChecker) expire(s *silence, action string) model.Timing {
 		seen = made.Sent
 	}
 	c.addGuess(c.lapsed, id, made.guess)
-	memory := c.lapsed.memory
+	memory, state := c.lapsed.memory, s.shown()
+	show := func(w *world) { c.applyInvented(w, s, move, state, seen) }
 	if hasLapsed || !made.isWork {
-		c.applyInvented(c.lapsed, s, move, s.shown(), seen)
+		show(c.lapsed)
 	}
-	if !reflect.DeepEqual(memory, c.lapsed.memory) {
+	isObserved := !reflect.DeepEqual(memory, c.lapsed.memory)
+	if isObserved {
 		c.observed = withExpiries(c.observed, countedExpiry{id, action})
+	}
+	if isObserved || hasLapsed {
+		s.effects = append(s.effects, show)
 	}
 	if !s.mayBeAlive {
 		c.applyInvented(c.alive, s, move, s.unstored(), seen)

@@ -518,3 +518,13 @@ func TestTheExpiriesOfAllOutagesAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestAMessageThatHasNeverLeftExcusesNothing(t *testing.T) {
+	agent := model.Of(giver{})
+	givenOf1 := model.Observe(false, func(hasGiven bool, e model.Event) bool { return hasGiven || e.Agent == 1 && len(e.Sent) > 0 })
+	for _, moves := range [][]string{{"lead 1", "restart 1", "take 1"}, {"lead 2", "lead 1", "restart 1", "take 1"}} {
+		sys := &model.System{Agents: []model.Node{agent, agent}, Observer: givenOf1}
+		sys.Properties = []model.Property{never(func(v model.View) bool { return first(v).Term == 2 && !isNoted(v) })}
+		verdicts(t, episode(t, sys, moves...), Violated)
+	}
+}

@@ -92,6 +92,7 @@ func (c *checker) makeDurable(r *record, o machine.Outcome) {
 	c.network.connections.step(r)
 	c.network.send(r, cur.now)
 	c.properties.step(r, o.After, o.Chosen.Text)
+	c.awaitExpiries(cur)
 }
 
 // spend counts a fault or timeout, and reports whether that exceeds its budget.

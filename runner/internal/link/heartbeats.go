@@ -63,13 +63,17 @@ func (l *link) paceConnections(ctx context.Context) {
 // The break loses the peer's replies, without which the agent would send the same backlog again.
 // So these get some time, and twice as much at each further overflow.
 func (l *link) showGap(ctx context.Context) {
-	l.mu.Lock()
-	isAtGap := l.isAtGap()
-	l.mu.Unlock()
-	if !isAtGap || !l.n.NoticesLosses(l.to) {
+	if !l.n.NoticesLosses(l.to) {
 		return
 	}
-	l.grace = min(max(2*l.grace, minPause), beatTime(l.n.Runs().ends[l.to-1].timeout))
+	e := l.n.Runs().ends[l.to-1]
+	l.mu.Lock()
+	isAtGap := l.isAtGap() && l.queue.connection == e.Number
+	l.mu.Unlock()
+	if !isAtGap {
+		return
+	}
+	l.grace = min(max(2*l.grace, minPause), beatTime(e.timeout))
 	timers.Sleep(ctx, l.grace, nil)
 	l.beatNow()
 }

@@ -14,6 +14,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/wire"
@@ -179,6 +181,30 @@ func TestAnEmptyResponseAloneConfirmsNothing(t *testing.T) {
 				l.t.Errorf("the log is %q", l.log)
 			}
 		})
+	}
+}
+
+func TestAProxyThatLimitsTheRateLosesNothing(t *testing.T) {
+	onLine(t, "ten requests a second", func(l *line) {
+		limiter, hasRoute := rate.NewLimiter(10, 1), false
+		l.serve = func(w http.ResponseWriter, r *http.Request) {
+			if !limiter.Allow() {
+				w.WriteHeader(http.StatusTooManyRequests)
+			} else if hasRoute {
+				l.asOwnServer(w, r)
+			}
+		}
+		l.expect(l.send(time.Minute, 1, 1<<20, 1))
+		hasRoute = true
+		l.expect(l.send(time.Minute), 1, 1<<20, 1)
+	})
+}
+
+func TestRequestsShrinkBeforeTheyOutlastASilence(t *testing.T) {
+	p := newPace()
+	p.accepted(firstSize, 2*time.Second, time.Second)
+	if p.size > firstSize/4 {
+		t.Errorf("the size is %d", p.size)
 	}
 }
 

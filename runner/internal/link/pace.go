@@ -22,7 +22,7 @@ type pace struct {
 
 func newPace() pace { return pace{size: firstSize, safeSize: packetSize} }
 
-// accepted lets requests grow as long as they take at most half of a time limit.
+// accepted aims at requests that take half of a time limit.
 func (p *pace) accepted(bytes int, took, limit time.Duration) {
 	const reach = 8 // a line can take a small burst at once, which says little about a large one
 	if bytes >= p.size/2 {
@@ -31,6 +31,9 @@ func (p *pace) accepted(bytes int, took, limit time.Duration) {
 	grown := min(reach*bytes, max(min(2*p.size, p.safeSize), p.size+p.size/16))
 	inTime := float64(bytes) * float64(limit/2) / float64(took+1)
 	p.size = max(p.size, int(min(inTime, float64(grown), packetSize)))
+	if took > limit*3/4 {
+		p.size = min(p.size, max(int(inTime), smallestPiece))
+	}
 }
 
 // rejected follows the status 413.

@@ -2,6 +2,7 @@ package link
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/port"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
@@ -87,29 +89,36 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	return errTooLarge
 }
 
-// send sends a packet, in pieces if it is larger than a request should be. It repeats only what
-// cannot have completed the packet: any other repetition needs a head that says so.
+// send sends a packet, in pieces if it is larger than a request should be. It repeats only later
+// pieces, which a peer refuses unless it still lacks the packet. Any other repetition needs a head
+// that says so.
 func (r *route) send(ctx context.Context, packet []byte) error {
-	hasAdvanced := false
+	var doubt error // not nil after a failure of a last piece, which can have completed the packet
+	pause := minPause
 	for at := 0; at < len(packet); {
 		body, end := r.nextBody(packet, at)
 		err := r.post(ctx, body)
 		answer := responseIn(err)
-		isPiece := at > 0 || end < len(packet)
-		canLackPieces := answer.status >= http.StatusBadRequest && !r.sendsStamps
+		lacksPieces := answer.knowsNoPieces() || (answer.isRefusal() && !r.sendsStamps)
+		isPeerGone := answer.says(wire.ErrMissingPiece.Error()) || r.n.claimsUndelivered(err) || ctx.Err() != nil
 		switch {
 		case err == nil:
-			at = end
+			at, pause = end, minPause
 		case answer.isTooLarge():
 			if next, _ := r.nextBody(packet, at); len(next) >= len(body) {
-				return err
+				return cmp.Or(doubt, err)
 			}
-		case isPiece && at == 0 && (canLackPieces || answer.knowsNoPieces()):
+		case at == 0 && end < len(packet) && lacksPieces:
 			return r.sendWhole(ctx, packet, answer)
-		case !hasAdvanced || end == len(packet):
-			return err
+		case at == 0, isPeerGone, pause > MaxPause:
+			return cmp.Or(doubt, err)
+		default:
+			if end == len(packet) {
+				doubt = errUnconfirmed
+			}
+			timers.Sleep(ctx, pause, nil)
+			pause *= 2
 		}
-		hasAdvanced = err == nil
 	}
 	return nil
 }
@@ -155,7 +164,8 @@ func (r *route) post(ctx context.Context, body []byte) error {
 		r.accepted(len(body), took, r.n.silenceLimit(r.to))
 	case answer.isTooLarge():
 		r.rejected(len(body))
-	case !r.n.claimsUndelivered(err): // a proxy has timeouts too, with statuses of its own
+	case r.n.claimsUndelivered(err):
+	case answer.status == 0, took > MaxPause: // a proxy has timeouts too, with statuses of its own
 		r.failed(len(body), took)
 	}
 	return err

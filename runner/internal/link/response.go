@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"github.com/caulk-go/caulk/runner/internal/port"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
@@ -44,6 +45,15 @@ func responseIn(err error) response {
 func (a response) isTooLarge() bool { return a.status == http.StatusRequestEntityTooLarge }
 
 func (a response) says(text string) bool { return bytes.Contains(a.body, []byte(text)) }
+
+// isRefusal reports whether it can be a server's answer to an error of Node.Receive.
+func (a response) isRefusal() bool {
+	switch a.status {
+	case http.StatusRequestTimeout, http.StatusTooManyRequests, http.StatusBadGateway, http.StatusGatewayTimeout:
+		return a.says("not written by caulk") // otherwise it is that of a proxy
+	}
+	return a.status >= http.StatusBadRequest
+}
 
 // asksAgain reports whether a node that runs cannot take a packet now.
 func (a response) asksAgain() bool {
@@ -91,8 +101,12 @@ const probe = "\x0bcaulk probe\x00\x00\x00"
 // route at any time, so the response counts only between two probes that were refused.
 func (r *route) takeEmptyResponse(ctx context.Context) error {
 	toProbe, err := r.request(ctx, []byte(probe))
+	if toProbe.status == http.StatusTooManyRequests { // each probe follows its packet at once
+		timers.Sleep(ctx, MaxPause, nil)
+		toProbe, err = r.request(ctx, []byte(probe))
+	}
 	hasRefusedBefore := r.refusesProbe
-	r.refusesProbe = toProbe.status >= http.StatusBadRequest
+	r.refusesProbe = toProbe.isRefusal()
 	if err == nil && !r.refusesProbe {
 		r.log().PrintOnce(r.address, "%s answers with an empty 200, even to an invalid packet, so the messages to agent %d wait: "+
 			"probably a proxy does not know the host localhost; your own server must answer an error of Node.Receive with 400", r.address, r.to)
