@@ -45,6 +45,24 @@ func TestRandomNotices(t *testing.T) {
 	}
 }
 
+func TestRandomSymbolicNotices(t *testing.T) {
+	c := newSymbolicClaims()
+	compareMany(t, longtest.Scale[uint64](20, 500), c.compareListening)
+	t.Logf("what was compared: %v", c.counts)
+}
+
+func (c *symbolicClaims) compareListening(t *testing.T, seed uint64) (isSmall bool) {
+	sys := drawListening(seed)
+	sys.Boundary = nil
+	if !hasLiveness(&sys) {
+		addRuns(rand.New(rand.NewPCG(seed, 33)), &sys)
+	}
+	if seed%7 == 3 {
+		sys = withChoices(seed, sys)
+	}
+	return c.compareDrawn(t, seed, sys)
+}
+
 // compareReplays repeats the path of a violation, also as a debugger does, and resumes the search.
 func compareReplays(t *testing.T, sys model.System) {
 	sys.OtherStarts = nil

@@ -74,6 +74,10 @@ func (w *world) reconnect(s *model.System, m model.Move) {
 	w.untold = maps.Clone(w.untold)
 	for _, peer := range told {
 		delete(w.untold, [2]model.ID{m.To, peer})
+		isReached := len(w.connected(s, []model.Message[any]{{From: m.To, To: peer}})) > 0
+		if m.Kind != model.Notice && !isReached { // a new process dials in vain
+			w.breakAll(s, []model.ID{m.To}, []model.ID{peer})
+		}
 	}
 }
 

@@ -94,7 +94,10 @@ func drawCovered(seed uint64) model.System {
 }
 
 func (c *symbolicClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
-	sys := drawCovered(seed)
+	return c.compareDrawn(t, seed, drawCovered(seed))
+}
+
+func (c *symbolicClaims) compareDrawn(t *testing.T, seed uint64, sys model.System) (isSmall bool) {
 	r := rand.New(rand.NewPCG(seed, 11))
 	properties := sys.Properties
 	if sys.Name != "talkers" {

@@ -20,8 +20,8 @@ import (
 // directions.
 //
 // Each end that still runs is then told, at any later time, but before it receives a message of the
-// next connection. Every fair run tells it. Several breaks can become one notice, and an agent that
-// has restarted since is not told.
+// next connection. Every fair run tells it. Several breaks can become one notice. A new process is
+// told only of the peers that it cannot reach, because they do not run or a cut is in the way.
 //
 // What the agent sends to the peer before it is told is lost. So is what it sends during a cut of
 // either direction, or while the peer does not run. All else, including what Disconnected sends,

@@ -32,9 +32,11 @@ func endsOf(sys *model.System) (ends []end) {
 func (s *Stepper) listens(st State, id model.ID) bool { return s.call.Listens(id, st.Local(id)) }
 
 // isUp reports whether an end has a connection on which its agent can send.
-func (s *Stepper) isUp(st State, e end) bool {
+func (s *Stepper) isUp(st State, e end) bool { return !st.notices[e] && s.reaches(st, e) }
+
+func (s *Stepper) reaches(st State, e end) bool {
 	isCut := s.env.severs(st, e.agent, e.peer) || s.env.severs(st, e.peer, e.agent)
-	return !st.notices[e] && !isCut && call.Runs(st.Local(e.peer))
+	return !isCut && call.Runs(st.Local(e.peer))
 }
 
 // signals returns the envelopes that stand for the connections of a state in its moves.
@@ -98,7 +100,10 @@ func (s *Stepper) withBreaks(next State, m model.Move) State {
 		}
 	}
 	if m.Kind == model.Recover || m.Kind.Fate(model.TCP) == model.BreaksAll {
-		maps.DeleteFunc(notices, func(e end, _ bool) bool { return e.agent == m.To })
+		maps.DeleteFunc(notices, func(e end, _ bool) bool {
+			dialsInVain := s.listens(next, e.agent) && !s.reaches(next, e)
+			return e.agent == m.To && !dialsInVain
+		})
 	}
 	return next
 }

@@ -130,6 +130,10 @@ func (c *checker) unexplainedNotices(agent, peer model.ID) int {
 		return 0
 	}
 	restarts := len(cur.segments) - 1
+	canBeGone := unchecked.AllowsSlowRestart(c.Sys, peer) || unchecked.AllowsCrash(c.Sys, peer) || unchecked.PartitionsOf(c.Sys, agent, peer) > 0
+	if own := c.cursors[agent]; own != nil && canBeGone { // each new process is told again
+		count -= len(own.segments) - 1
+	}
 	switch {
 	case unchecked.AllowsSlowRestart(c.Sys, peer):
 		return count - 2*restarts - 1 // the last one need not have ended

@@ -14,6 +14,12 @@ import (
 // HasNotices reports whether an agent of a system is told of broken connections.
 func HasNotices(sys *model.System) bool { return len(Listeners(sys)) > 0 }
 
+// CanNotice reports whether a system also allows a move that breaks a connection. On tcp, every
+// fault does.
+func CanNotice(sys *model.System) bool {
+	return HasNotices(sys) && slices.ContainsFunc(model.Faults(), func(f model.Fault) bool { return f.Allowed(sys) })
+}
+
 // Listeners returns the agents of a system that are told of broken connections.
 func Listeners(sys *model.System) []model.ID {
 	return slices.DeleteFunc(sys.Population(), func(id model.ID) bool { return !model.Notice.Concerns(sys, id) })

@@ -56,7 +56,9 @@ func (b *base) resume() (s *space, err error) {
 		return nil, err
 	}
 	isFormer := search.Gather(b.Peers, r.Former)[0]
-	if isFormer && h.Engine != 0 {
+	hasFirstLayout := isFormer && h.Engine != 0
+	canLackNotices := len(h.Listeners) > 0 && h.Revision < 2 // v0.1.8 told a new process of no peer
+	if hasFirstLayout || canLackNotices {
 		r.Close()
 		return nil, ErrOutdated
 	}

@@ -55,7 +55,7 @@ type Header struct {
 }
 
 // revision is raised whenever caulk itself gives some unchanged systems other states or moves.
-const revision = 1
+const revision = 2
 
 func (b *base) header() Header {
 	return Header{

@@ -48,6 +48,9 @@ func newConnections(t *Table, env *Environment) *Connections {
 
 func (e *End) ids() (agent, peer model.ID) { return model.ID(e.Agent + 1), model.ID(e.Peer + 1) }
 
+// Signal returns the message of a signal to the end.
+func (e *End) Signal(s connection.Signal) uint32 { return e.signals[s] }
+
 // learnSignals gives numbers to all signals, before any message has one.
 func (c *Connections) learnSignals() (err error) {
 	t := c.table
@@ -84,9 +87,13 @@ func (c *Connections) state(states []uint32, agent int) *State {
 
 // isUp reports whether an end has a connection on which its agent can send.
 func (c *Connections) isUp(e *End, slots, states []uint32) bool {
+	return slots[e.Slot] == 0 && c.reaches(e, slots, states)
+}
+
+func (c *Connections) reaches(e *End, slots, states []uint32) bool {
 	agent, peer := e.ids()
 	isCut := c.table.Env.Severs(slots, agent, peer) || c.table.Env.Severs(slots, peer, agent)
-	return slots[e.Slot] == 0 && !isCut && c.state(states, e.Peer).Runs()
+	return !isCut && c.state(states, e.Peer).Runs()
 }
 
 // WithSignals takes the first message of each queue, and returns all that can have moves. It modifies
@@ -132,28 +139,32 @@ func (c *Connections) Apply(slots, states []uint32, m Move, lose func(queue int)
 	}
 	for i := range c.Ends {
 		e := &c.Ends[i]
-		if c.breaks(m, e) && c.state(states, e.Agent).Listens {
+		if c.Breaks(m, e) && c.state(states, e.Agent).Listens {
 			slots[e.Slot] = 1
 			lose(e.in)
 			lose(e.out)
 		}
-		if e.Agent == m.Agent && replacesProcess(m) {
+		if e.Agent != m.Agent || !m.ReplacesProcess() {
+			continue
+		}
+		dialsInVain := c.state(states, e.Agent).Listens && !c.reaches(e, slots, states)
+		if !dialsInVain {
 			slots[e.Slot] = 0
 		}
 	}
 }
 
-// replacesProcess reports whether a move ends the process of its agent, or begins a new one.
-func replacesProcess(m Move) bool { return m.Fate == model.BreaksAll || m.Kind == model.Recover }
+// ReplacesProcess reports whether a move ends the process of its agent, or begins a new one.
+func (e *Effect) ReplacesProcess() bool { return e.Fate == model.BreaksAll || e.Kind == model.Recover }
 
-// breaks reports whether a move that CanBreak breaks the connection of an end.
-func (c *Connections) breaks(m Move, e *End) bool {
+// Breaks reports whether a move that CanBreak breaks the connection of an end.
+func (c *Connections) Breaks(m Move, e *End) bool {
 	switch {
 	case m.Kind.Global():
 		cut := c.table.Env.cuts[m.Cut-1]
 		agent, peer := e.ids()
 		return cut.Severs(agent, peer) || cut.Severs(peer, agent)
-	case replacesProcess(m):
+	case m.ReplacesProcess():
 		return m.Agent == e.Agent || m.Agent == e.Peer
 	}
 	queue := c.table.Messages[m.Message].Queue // it is a drop or a disconnect
@@ -166,4 +177,9 @@ func (c *Connections) LosesSent(slots, states []uint32, message uint32) bool {
 	m := &c.table.Messages[message]
 	e := c.EndOf(int(m.From-1), int(m.To-1))
 	return e != nil && c.state(states, e.Agent).Listens && !c.isUp(e, slots, states)
+}
+
+// HasNotice reports whether a known move tells an agent of a break.
+func (t *Table) HasNotice() bool {
+	return t.anyReceived(func(_ uint32, tr *Transition) bool { return tr.Kind == model.Notice })
 }

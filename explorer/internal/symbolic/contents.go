@@ -2,6 +2,7 @@ package symbolic
 
 import (
 	"encoding/binary"
+	"errors"
 	"slices"
 )
 
@@ -22,13 +23,16 @@ type contents struct {
 	lists   [][]uint32
 	numbers map[string]content
 	key     []byte
+	flags   uint32 // the linkFlags, and any connectionFlags
 
 	// sketches has a bit for each message of a list. Messages can share a bit, so it only shows quickly that a list is not within another.
 	sketches []uint64
 }
 
+var errTooManyLists = errors.New("the flags leave no room for another list")
+
 func newContents() *contents {
-	c := &contents{numbers: map[string]content{}}
+	c := &contents{numbers: map[string]content{}, flags: linkFlags}
 	c.of(nil)
 	return c
 }
@@ -51,6 +55,9 @@ func (c *contents) inOrder(messages []uint32) content {
 		return n
 	}
 	n := content(len(c.lists))
+	if n&c.flags != 0 {
+		StopAt(errTooManyLists)
+	}
 	c.numbers[string(c.key)] = n
 	c.lists = append(c.lists, messages)
 	c.sketches = append(c.sketches, sketch)
@@ -58,7 +65,7 @@ func (c *contents) inOrder(messages []uint32) content {
 }
 
 // on returns the messages of a link with a value.
-func (c *contents) on(value uint32) []uint32 { return c.lists[value&^linkFlags] }
+func (c *contents) on(value uint32) []uint32 { return c.lists[value&^c.flags] }
 
 // has reports whether a sorted content has a message.
 func (c *contents) has(v content, message uint32) bool {

@@ -77,7 +77,7 @@ func (r *runs) withoutOneWay(moves []*move) []*move {
 	}
 	for _, m := range moves {
 		canReturn := componentOf[m.Agent][m.from] == componentOf[m.Agent][m.Next]
-		usesUp := m.Fate.Takes() && !isSent[m.Message]
+		usesUp := r.takesMessage(m.Move) && !isSent[m.Message]
 		m.isCyclic = m.Spends == 0 && canReturn && !usesUp
 	}
 	return slices.DeleteFunc(moves, func(m *move) bool { return !m.isCyclic })

@@ -18,6 +18,10 @@ type edit struct {
 	sends          content
 	raises, lowers uint32 // flags
 
+	// Of a link with connectionFlags, before it sends.
+	breaks bool
+	renews side // the end whose process is replaced, if any
+
 	// Of a countdown.
 	ticks, isDue, starts, stops bool
 
@@ -94,7 +98,7 @@ func (s *saturator) editedCountdown(e *edit, slot uint32) uint32 {
 }
 
 func (s *saturator) editedLink(e *edit, before uint32) uint32 {
-	if e.needs != noMessage && !s.contents.has(s.heads(before), uint32(e.needs)) {
+	if e.needs != noMessage && !s.contents.has(s.inputs(e.level, before), uint32(e.needs)) {
 		return impossible
 	}
 	if e.labels != 0 {
@@ -104,7 +108,10 @@ func (s *saturator) editedLink(e *edit, before uint32) uint32 {
 		}
 		return before
 	}
-	flags := before&linkFlags&^e.lowers | e.raises
+	flags, isEmptied := before&s.contents.flags&^e.lowers|e.raises, false
+	if e.breaks {
+		flags, isEmptied = e.afterBreak(flags)
+	}
 	if flags&deaf != 0 || s.losesAll(flags) {
 		return flags
 	}
@@ -112,7 +119,7 @@ func (s *saturator) editedLink(e *edit, before uint32) uint32 {
 	messages := slices.Clone(s.contents.on(before))
 	s.meter.countVisit(len(messages))
 	switch i := slices.Index(messages, uint32(e.needs)); {
-	case e.clears:
+	case e.clears, isEmptied:
 		messages = nil
 	case e.takes && network.Ordered(): // with Options.Skips, the first copy leaves the longest rest
 		messages = messages[i+1:]
@@ -120,7 +127,8 @@ func (s *saturator) editedLink(e *edit, before uint32) uint32 {
 		messages = slices.Delete(messages, i, i+1)
 	}
 	for _, m := range s.contents.lists[e.sends] {
-		if network != model.Set || !slices.Contains(messages, m) {
+		isCopy := network == model.Set && slices.Contains(messages, m)
+		if !isCopy && !ofSender.lacksConnection(flags) {
 			messages = append(messages, m)
 		}
 	}
@@ -133,7 +141,7 @@ func (s *saturator) losesAll(value uint32) bool { return value&severed != 0 && s
 // isIdle reports whether an edit has changed nothing. A message to a crashed agent is a change,
 // although it is not stored.
 func (s *saturator) isIdle(e *edit, before, after uint32) bool {
-	pilesUp := e.sends != 0 && before&deaf != 0 && !s.losesAll(before)
+	pilesUp := e.sends != 0 && before&deaf != 0 && !s.losesAll(before) && !ofSender.lacksConnection(before&s.contents.flags)
 	return before == after && !pilesUp
 }
 
@@ -154,10 +162,11 @@ func (s *saturator) contentOf(messages []uint32) content {
 
 // heads returns the sorted messages that can have moves on a link with a value.
 func (s *saturator) heads(value uint32) content {
-	switch {
-	case value&linkFlags != 0:
+	if value&linkFlags != 0 {
 		return 0
-	case value == 0 || !s.Sys.Model.Network.Ordered():
+	}
+	value &^= s.contents.flags
+	if value == 0 || !s.Sys.Model.Network.Ordered() {
 		return value
 	}
 	result, ok := s.recall(opHeads, value, 0)

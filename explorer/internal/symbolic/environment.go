@@ -50,15 +50,23 @@ func (s *space) cutChain(cuts content, m local.Move) chain {
 		if lv.kind != ofLink {
 			continue
 		}
-		wasCut := env.Severs(before, lv.link.from, lv.link.to)
-		isCut := env.Severs(after, lv.link.from, lv.link.to)
-		switch {
-		case isCut && !wasCut:
-			c = s.chainOf(edit{level: at, needs: noMessage, raises: severed, next: c})
-		case wasCut && !isCut:
-			c = s.chainOf(edit{level: at, needs: noMessage, lowers: severed, next: c})
+		was, is, end := s.cutFlags(before, lv.link), s.cutFlags(after, lv.link), s.routes.endOf(lv.link)
+		breaks := end != nil && s.Sys.Connections.Breaks(m, end)
+		if was != is || breaks {
+			c = s.chainOf(edit{level: at, needs: noMessage, raises: is &^ was, lowers: was &^ is, breaks: breaks, next: c})
 		}
 	}
 	s.meter.countVisit(len(s.levels))
 	return s.chainOf(edit{cutsBefore: cuts, cutsAfter: s.contents.inOrder(after), next: c})
+}
+
+// cutFlags returns those that some cuts give a link.
+func (s *space) cutFlags(cuts []uint32, l link) (flags uint32) {
+	if s.Sys.Env.Severs(cuts, l.from, l.to) {
+		flags |= severed
+	}
+	if s.routes.endOf(l) != nil && s.Sys.Env.Severs(cuts, l.to, l.from) {
+		flags |= severedBack
+	}
+	return flags
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -45,8 +46,9 @@ var errNewRoute = errors.New("a message has no link")
 
 // routes contains the routes that messages have taken so far.
 type routes struct {
-	sys  global.System
-	seen map[route]bool
+	sys         global.System
+	seen        map[route]bool
+	connections *local.Connections // or nil
 }
 
 func (r routes) of(sender int, l link) route {
@@ -114,7 +116,11 @@ func newLayout(r routes, order []int) *layout {
 			l.levels = append(l.levels, level{kind: ofCountdown, index: env.FirstSlot(a) + k})
 		}
 		for _, b := range slices.Backward(order[:i+1]) {
-			for _, used := range r.between(b, a) {
+			links, down := r.between(b, a), link{model.ID(b + 1), model.ID(a + 1)}
+			if r.endOf(down) != nil { // even an unused connection can break
+				links = []link{down, {down.to, down.from}}
+			}
+			for _, used := range links {
 				next := level{kind: ofLink, link: used}
 				// A link without a sender can have several users, and must follow the last.
 				l.levels = slices.DeleteFunc(l.levels, func(earlier level) bool { return earlier == next })
@@ -170,7 +176,7 @@ func (s *saturator) vectorOf(f global.State) []uint32 {
 		case ofAgent:
 			vector[at] = f.Agents[lv.index]
 		case ofLink:
-			vector[at] = s.contentOf(inFlight[at])
+			vector[at] = s.contentOf(inFlight[at]) | s.flagsAtStart(f, lv.link)
 		case ofCountdown:
 			vector[at] = f.Component(len(s.Sys.Budgets) + lv.index)
 		case ofCuts:

@@ -124,8 +124,13 @@ func (s *space) takeOf(m local.Move) chain {
 	if m.Message == noMessage {
 		return 0
 	}
-	takes := m.Fate.Takes() && s.Sys.Model.Network != model.Set
+	takes := s.takesMessage(m) && s.Sys.Model.Network != model.Set
 	return s.chainOf(edit{level: s.linkLevel[linkOf(s.Sys, uint32(m.Message))], needs: m.Message, takes: takes})
+}
+
+// takesMessage is false for a signal, which is never sent and never in flight.
+func (s *space) takesMessage(m local.Move) bool {
+	return m.Fate.Takes() && !s.Sys.IsSignal(uint32(m.Message))
 }
 
 // guardOf returns the chain that only reduces the budgets of a move, and tests its countdown.
@@ -168,7 +173,8 @@ func (s *space) editsOf(m local.Move, withTake bool) (c chain) {
 			isChanged = e.isDue || e.starts || e.stops
 		case ofLink:
 			s.fillLink(&e, m, sends[at], withTake)
-			isChanged = e.needs != noMessage || e.clears || e.sends != 0
+			s.fillConnection(&e, m)
+			isChanged = e.needs != noMessage || e.clears || e.sends != 0 || e.breaks || e.lowers != 0
 		}
 		if isChanged {
 			c = s.chainOf(e)
@@ -188,7 +194,7 @@ func (s *space) fillLink(e *edit, m local.Move, sends []uint32, withTake bool) {
 		// If a set loses a message, it matters whether that is sent again before or after.
 		losesFromSet := m.Fate.Takes() && s.Sys.Model.Network == model.Set
 		if losesFromSet || withTake {
-			e.needs, e.takes, e.wakes = m.Message, m.Fate.Takes(), max(e.wakes, e.level)
+			e.needs, e.takes, e.wakes = m.Message, s.takesMessage(m), max(e.wakes, e.level)
 		}
 		if m.Fate == model.Doubles {
 			sends = append(sends, uint32(m.Message))
@@ -221,7 +227,7 @@ func (s *saturator) deliverable(at int, n node, agent int) content {
 	for _, e := range s.edges(n) {
 		all = s.join(all, s.deliverable(at+1, e.child, agent))
 		if isInbox {
-			all = s.join(all, s.heads(e.value))
+			all = s.join(all, s.inputs(at, e.value))
 		}
 	}
 	s.remember(opDeliverable, uint32(n), uint32(agent), all)

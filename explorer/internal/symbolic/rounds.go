@@ -34,7 +34,8 @@ func (s *space) gateOf(m local.Move) (g gate) {
 // another agent takes, so the order of those two moves matters.
 func (s *space) isInner(m *move) bool {
 	breaks := m.Fate == model.Breaks || m.Fate == model.BreaksAll
-	return m.gate == 0 && !breaks && !m.Kind.Global()
+	causesNotices := s.routes.connections != nil && m.CanBreak()
+	return m.gate == 0 && !breaks && !causesNotices && !m.Kind.Global()
 }
 
 // moveSet has a filter for the moves with each gate. It also chooses moves of the environment.
@@ -69,7 +70,7 @@ func (s *space) reach() {
 		s.rounds = append(s.rounds, s.reached)
 		s.kept = append(s.kept, s.reached)
 		if s.Sys.Model.TimersLast {
-			s.quiet = s.union(0, s.quiet, s.without(0, found, arrivals))
+			s.quiet = s.union(0, s.quiet, s.withoutHeld(s.without(0, found, arrivals)))
 		}
 		seeds = s.minus(0, s.afterRound(found, outer), s.reached)
 	}

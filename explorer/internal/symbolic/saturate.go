@@ -45,6 +45,10 @@ func newSaturator(m *meter, known routes, o Options) *saturator {
 	s := &saturator{Search: m.search, routes: known, contents: newContents(), edits: []edit{{}}, chains: map[edit]chain{}}
 	s.layout = newLayout(known, known.order(beginners(s.Sys, s.Starts[0])))
 	s.isExact = o.KeepsCovered || needsAllStates(s.Search)
+	if known.connections != nil { // only an empty queue is idle, so none covers another
+		s.contents.flags |= connectionFlags
+		o.Skips = false
+	}
 	s.coversLinks = !s.isExact && (o.Skips || !s.Sys.Model.Network.Ordered())
 	below := make([]func(v, w uint32) bool, len(s.levels)+1)
 	for at, lv := range s.levels {

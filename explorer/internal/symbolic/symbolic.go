@@ -27,7 +27,8 @@ type Options struct {
 	Goals []func(global.Move) bool
 
 	// Skips lets a receiver take any message of a queue, and lose those before it. That adds paths,
-	// but a queue then covers its subsequences. It has no effect if no state covers another.
+	// but a queue then covers its subsequences. It has no effect if no state covers another, or if
+	// Disconnected can run.
 	Skips bool
 
 	// KeepsCovered also keeps the states that another covers with more messages or budget. The number of states is then that
@@ -81,9 +82,6 @@ func Lacks(s *search.Search) string {
 	if s.Sys.Model.Boundary != nil {
 		return "a boundary"
 	}
-	if s.Sys.Connections != nil {
-		return "agents with the method Disconnected"
-	}
 	for i := range s.Checker.Properties {
 		p := &s.Checker.Properties[i]
 		isCovered := false
@@ -125,7 +123,7 @@ func Explore(s *search.Search, o Options) (r Result, err error) {
 
 // explore sets the result step by step, so that a limit loses nothing that is known.
 func explore(se *search.Search, starts []global.State, o Options, r *Result) {
-	known := routes{se.Sys, map[route]bool{}}
+	known := routes{sys: se.Sys, seen: map[route]bool{}, connections: connectionsOf(se.Sys)}
 	m := &meter{search: se}
 	if se.Sys.Model.Network.Ordered() || needsAllStates(se) {
 		m.lookupWeight = 1
@@ -154,7 +152,7 @@ func explore(se *search.Search, starts []global.State, o Options, r *Result) {
 	case err == errGoalsMet:
 	case err == errHalted:
 		r.Ending = Halted
-	case err == errReadsNetwork:
+	case err == errReadsNetwork, err == errTooManyLists:
 		r.Ending = Uncovered
 	default:
 		StopAt(err)

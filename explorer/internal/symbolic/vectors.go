@@ -41,7 +41,7 @@ const Forgotten = ^uint32(0)
 
 // NewVectors returns the set of some states. sent contains, by agent, all messages that its steps will send. firstCollection is as in Options.
 func NewVectors(s *search.Search, starts []global.State, sent [][]uint32, firstCollection int) *Vectors {
-	known := routes{s.Sys, map[route]bool{}}
+	known := routes{sys: s.Sys, seen: map[route]bool{}}
 	for a, messages := range sent {
 		for _, m := range messages {
 			known.seen[known.of(a, linkOf(s.Sys, m))] = true

@@ -94,7 +94,7 @@ func Drift(sys *model.System, a, b Clock) string {
 const Unnamed = "the cluster has no name, so a node of an earlier cluster can be taken for a peer, and can then change data or make healthy nodes exit: " +
 	"give all nodes --cluster with a name that no other cluster has had"
 
-// AllowsSlowRestart reports whether an agent of a system can be down for a while.
+// AllowsSlowRestart reports whether an agent of a system can be down for a while. A wipe is never slow.
 func AllowsSlowRestart(sys *model.System, id model.ID) bool {
-	return sys.SlowRestarts && slices.Contains(slices.Concat(sys.Restart, sys.Wipe), id)
+	return sys.SlowRestarts && slices.Contains(sys.Restart, id)
 }
