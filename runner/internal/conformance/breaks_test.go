@@ -17,8 +17,8 @@ import (
 // withDisconnects returns a moment, and those after the disconnects that a step can need.
 func (r *replayer) withDisconnects(st moment, step tracelog.Step) []moment {
 	all := []moment{st}
-	for _, peer := range model.IDs(agents) {
-		isTold := step.Move == machine.NoticeMove && step.Message.From == peer
+	for _, peer := range r.System().Population() {
+		isTold := step.Move == machine.NoticeMove && r.listens(step.Agent) && step.Message.From == peer
 		sends := slices.ContainsFunc(step.Sent, func(s tracelog.Sent) bool { return s.To == peer })
 		sendsUntold := sends && !r.listens(step.Agent) && r.listens(peer)
 		if !isTold && !sendsUntold {
@@ -69,7 +69,7 @@ func (r *replayer) checkAwaited(st stepper.State, made [standIn]int) error {
 	for i, steps := range r.steps {
 		for _, step := range steps[made[i]:] {
 			m := step.Message
-			if step.Move != tracelog.Deliver {
+			if step.Move != tracelog.Deliver || m.Ref == nil { // calls and their answers have none
 				continue
 			}
 			isUnsent := slices.ContainsFunc(r.steps[m.From-1][made[m.From-1]:], func(s tracelog.Step) bool { return s.Point == m.Ref.Point })

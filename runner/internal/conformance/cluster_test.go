@@ -91,7 +91,7 @@ func (c *cluster) start(n *sim.Node) (*runner.Node, error) {
 			}
 			// The advice is needless if no countdown ever starts, so those runs must conform to
 			// tcp.
-			if c.hasCountdowns && strings.Contains(line, "check the system with --network fifo --lossy") {
+			if c.hasCountdowns && c.outages == nil && strings.Contains(line, "check the system with --network fifo --lossy") {
 				c.advisesFifo = true
 			}
 		},

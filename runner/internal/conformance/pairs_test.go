@@ -10,8 +10,36 @@ import (
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
-// If two connections break at nearly the same time, three nodes can see that in orders that no one
-// run of the model has, as the manual says. Each connection by itself must still have a run.
+// In the model, a connection breaks at both ends at once. A real end can learn of it late, which a
+// countdown or a second break can show. That is the only cause if two replays succeed: one of the
+// whole run, with its clocks, in which each end is told by a move of its own; and one of each
+// connection by itself, under all rules of the model.
+
+// withLateEnds returns the system for the first replay.
+func withLateEnds(sys model.System, nodes []durable) *model.System {
+	sys.Network, sys.Lossy, sys.Budgets = model.Fifo, true, nil
+	sys.Agents = slices.Clone(sys.Agents)
+	for i, agent := range nodes {
+		sys.Agents[i] = model.Of(lateListener{agent})
+	}
+	return &sys
+}
+
+// lateListener has an input in place of each notice.
+type lateListener struct{ durable }
+
+func noticeOf(peer model.ID) string { return fmt.Sprint("notice of ", peer) }
+
+func (l lateListener) Actions() []model.Action[state, note] {
+	actions := l.durable.Actions()
+	for _, peer := range model.IDs(int(standIn)) {
+		actions = append(actions, model.Action[state, note]{Name: noticeOf(peer), Kind: model.Input, Do: func(s state) (state, []message, bool) {
+			next, sent := listener(l).Disconnected(s, model.Break{Peer: peer})
+			return next, sent, peer != standIn || l.callsStandIn
+		}})
+	}
+	return actions
+}
 
 // replayPairs returns an error unless each two agents have a run of the model in which they send
 // and receive what their traces say of each other.

@@ -223,6 +223,9 @@ func (r *replayer) note(depth int, obstacle error) {
 
 // make makes the move of the model that a step is.
 func (r *replayer) make(st moment, step tracelog.Step) (_ moment, err error) {
+	if step.Move == machine.NoticeMove && r.System().Network != model.TCP { // see withLateEnds
+		step.Move, step.Action, step.Message = tracelog.Act, noticeOf(step.Message.From), nil
+	}
 	var envelope *call.Envelope
 	if m := step.Message; m != nil && step.Move != machine.NoticeMove {
 		st.State, envelope, err = r.bringForward(st.State, step.Agent, m)
