@@ -42,7 +42,7 @@ func (r *Report) mergeCaveats(shard *Report) {
 
 // isOfEvent reports whether a caveat says that something has happened.
 func (c Caveat) isOfEvent() bool {
-	ofEvents := []CaveatKind{CaveatHalt, CaveatPlainGo, CaveatOtherVersion, CaveatUnrepeated}
+	ofEvents := []CaveatKind{CaveatHalt, CaveatPlainGo, CaveatOtherVersion, CaveatLateEnd, CaveatUnrepeated}
 	return slices.Contains(ofEvents, c.Kind) || c.Subject == verdict.SomeUpgrades
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -41,5 +42,74 @@ func TestACheckpointFromBeforeTheMethodDisconnected(t *testing.T) {
 	_, err := explorer.Explore(t.Context(), connectedPair(model.Of(touchy{}), 1), explorer.Options{Resume: file})
 	if err == nil || !strings.Contains(err.Error(), "other agents have the method Disconnected") {
 		t.Errorf("the error is %v", err)
+	}
+}
+
+// mourner sends to some agents, and counts its notices on disk.
+type mourner struct{ to []model.ID }
+
+func (c mourner) Fresh(model.ID, []model.ID, int) (int, []model.Message[int]) {
+	return 0, model.ToAll(c.to, 1)
+}
+func (mourner) Receive(n int, _ model.Message[int]) (int, []model.Message[int]) { return n, nil }
+func (mourner) Disconnected(n int, _ model.Break) (int, []model.Message[int])   { return n + 1, nil }
+func (mourner) Persist(n int) int                                               { return n }
+
+func (mourner) Restart(_ model.ID, _ []model.ID, _, n int) (int, []model.Message[int]) {
+	return n, nil
+}
+
+func TestANewProcessIsToldOfAPeerThatIsGone(t *testing.T) {
+	sys := connectedPair(model.Of(mourner{}), 0)
+	sys.Restart, sys.Budgets[model.Restarts] = []model.ID{1}, 1
+	sys.Agents[1] = model.Of(untouched{touchy{}})
+	r := explore(t, sys, explorer.Options{})
+	if r.Violation != nil || !strings.Contains(strings.Join(r.Notes, "\n"), "Disconnected never ran") {
+		t.Errorf("beside a running peer, the verdict is %s, with the notes %q", r.Verdict, r.Notes)
+	}
+	sys.Crash = []model.ID{2}
+	if v := explore(t, sys, explorer.Options{}).Violation; v == nil || v.Moves != 4 {
+		t.Errorf("the violation is %+v, want a crash, a notice, a restart and a notice", v)
+	}
+}
+
+func TestWhoCanSeeALateEnd(t *testing.T) {
+	ring := func(sys *model.System) { sys.Agents[2] = model.Of(mourner{[]model.ID{2}}) }
+	anyChange := model.EachChange("any", func(_ model.ID, _, _ int) error { return nil })
+	anyStep := model.EveryStep("any", func(before, after model.View) error {
+		return errorIf(model.StateOf[int](before, 1)+model.StateOf[int](after, 2) < 0)
+	})
+	for name, c := range map[string]struct {
+		disconnects int
+		change      func(*model.System)
+		canSee      bool
+	}{
+		"a star":                {2, func(*model.System) {}, false},
+		"a ring with one break": {1, ring, false},
+		"a ring with two":       {2, ring, true},
+		"changes":               {1, func(sys *model.System) { sys.Properties[0] = anyChange }, false},
+		"steps":                 {1, func(sys *model.System) { sys.Properties[0] = anyStep }, true},
+		"steps without a break": {0, func(sys *model.System) { sys.Properties[0] = anyStep }, false},
+		"an observer":           {1, func(sys *model.System) { sys.Observer = model.Observe(0, func(int, model.Event) int { return 1 }) }, true},
+	} {
+		sys := connectedPair(model.Of(mourner{}), c.disconnects)
+		sys.Agents = slices.Insert(sys.Agents, 0, model.Of(mourner{[]model.ID{2, 3}}))
+		sys.Properties[0] = always(func(v model.View) bool { return model.StateOf[int](v, 1) < 3 })
+		c.change(&sys)
+		caveats := explore(t, sys, explorer.Options{}).Caveats
+		if slices.ContainsFunc(caveats, func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatLateEnd }) != c.canSee {
+			t.Errorf("%s: the caveats are %v", name, caveats)
+		}
+	}
+}
+
+func TestAllProversApplyWithoutFaultsAndClaimNone(t *testing.T) {
+	for _, prover := range []effort.Kind{effort.SymbolicSearch, effort.Skipping, effort.InOrder, effort.Sweep, effort.OnSet} {
+		sys := connectedPair(model.Of(touchy{}), 0)
+		sys.Properties[0] = model.EachAgent("calm", func(_ model.ID, n int) error { return errorIf(n < 0) })
+		proof, err := explorer.ProveSimpler(t.Context(), sys, 0, prover, littleWork)
+		if err != nil || proof == nil || len(proof.Covers) != 1 || proof.Unlimited != nil {
+			t.Errorf("%s: the proof is %+v: %v", prover, proof, err)
+		}
 	}
 }

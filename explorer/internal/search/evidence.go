@@ -18,6 +18,7 @@ type Evidence struct {
 	HasRecorded bool              // the observer has changed
 	HasHalted   bool              // an agent has halted
 	Rollout     Rollout
+	Notices     Notices
 
 	// Possible contains the names of the actions that some local state permits. It is empty for a
 	// system without countdowns, because only a proof without clocks is compared with it.
@@ -33,6 +34,7 @@ func (s *Search) Evidence() Evidence {
 	e := s.EvidenceSoFar()
 	e.Expired, e.sentByTimers = s.expiredTimers()
 	s.AddRemarks(&e.Rollout)
+	e.Notices.ComparesMoves = e.Notices.HasRun && s.comparesMoves(&e)
 	return e
 }
 
@@ -49,6 +51,7 @@ func (s *Search) EvidenceSoFar() Evidence {
 		HasRecorded: s.Sys.Observer != nil && len(s.Sys.Observer.States) > 1,
 		HasHalted:   s.Halted > 0,
 		Rollout:     s.rolloutSoFar(),
+		Notices:     s.noticesSoFar(),
 		Possible:    s.possibleActions(),
 	}
 }
@@ -103,4 +106,5 @@ func (e *Evidence) Add(other Evidence) {
 	e.HasRecorded = e.HasRecorded || other.HasRecorded
 	e.HasHalted = e.HasHalted || other.HasHalted
 	e.Rollout.Add(other.Rollout)
+	e.Notices.add(other.Notices)
 }

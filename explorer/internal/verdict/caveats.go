@@ -39,6 +39,7 @@ const (
 	Halt             Kind = "halt"
 	PlainGo          Kind = "plain-go"
 	OtherVersion     Kind = "other-version"
+	LateEnd          Kind = "late-end"
 	IdleMessages     Kind = "idle-messages"
 	Unreached        Kind = "unreached"
 	UnprovedLiveness Kind = "unproved-liveness"
@@ -274,6 +275,7 @@ func (j *judge) checkSystem() {
 		j.Caveats = append(j.Caveats, Caveat{Kind: PreventedFault, Subject: subject, Text: text, Unexercised: clause})
 	}
 	j.checkRollout()
+	j.checkNotices()
 	j.checkTimers()
 	j.checkActions()
 	if sys.Observer != nil && !e.HasRecorded {

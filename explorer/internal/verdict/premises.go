@@ -54,7 +54,7 @@ func (d *Decision) assumptionsOf(sys *model.System) (assumptions []string) {
 		}
 		assumptions = append(assumptions, "every partition is "+text)
 	}
-	if call.HasNotices(sys) {
+	if call.CanNotice(sys) {
 		assumptions = append(assumptions, "a connection breaks at both ends at once, and Disconnected runs before the next one delivers")
 	}
 	if sys.TimersLast {

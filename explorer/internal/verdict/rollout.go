@@ -22,6 +22,7 @@ func (j *judge) checkRollout() {
 		return
 	}
 	j.checkUpgrades()
+	j.checkHeartbeats()
 	byText := func(a, b version.Remark) int { return cmp.Compare(a.Text, b.Text) }
 	for _, remark := range slices.SortedFunc(maps.Keys(j.Evidence.Rollout.Remarks), byText) {
 		if remark.Subject != "" {
@@ -57,6 +58,30 @@ func (j *judge) checkUpgrades() {
 		about := Caveat{Kind: PreventedFault, Subject: SomeUpgrades}
 		j.addAbout(about, "the assumptions prevent some upgrades or rollbacks, and so can hide a migration that breaks them: "+
 			"remove them, unless your rollout waits for them")
+	}
+}
+
+// checkHeartbeats adds a caveat if only one version has the method Disconnected. The nodes of the
+// other send no heartbeats, so their peers notice only their restarts.
+func (j *judge) checkHeartbeats() {
+	var nodes []model.ID
+	var olderListens, newerListens bool
+	for _, id := range j.sys.Population() {
+		if a, hasVersions := j.sys.Node(id).Versions().(version.Agent); hasVersions {
+			olderListens, newerListens = olderListens || a.Listens(true), newerListens || a.Listens(false)
+			if !a.IsStandIn() {
+				nodes = append(nodes, id)
+			}
+		}
+	}
+	needsHeartbeats := func(f model.Fault) bool {
+		hitsNode := f.Budget != model.Crashes || slices.ContainsFunc(j.sys.Crash, func(id model.ID) bool { return slices.Contains(nodes, id) })
+		return f.Allowed(j.sys) && hitsNode && slices.Contains([]model.Budget{model.Crashes, model.Drops, model.Disconnects, model.Partitions}, f.Budget)
+	}
+	canMix := j.sys.Network == model.TCP && olderListens != newerListens && len(nodes) > 1
+	if canMix && slices.ContainsFunc(model.Faults(), needsHeartbeats) {
+		j.addAbout(Caveat{Kind: OtherVersion, Subject: "heartbeats"}, "a node of the version without Disconnected sends no heartbeats, so its peers are not told "+
+			"of its crash, or of a loss or a cut, although the search tells them: roll out a version with an empty method in between")
 	}
 }
 

@@ -1,0 +1,52 @@
+package search
+
+import (
+	"maps"
+	"math/bits"
+
+	"github.com/caulk-go/caulk/model"
+)
+
+// Notices is the evidence about a system whose agents are told of broken connections.
+type Notices struct {
+	HasRun bool                 // Disconnected was called
+	Used   map[[2]model.ID]bool // the connections with a message; the lower ID is first
+
+	// ComparesMoves says that a property of moves has read several agents, other than each by itself.
+	ComparesMoves bool
+}
+
+func (n *Notices) add(other Notices) {
+	n.HasRun = n.HasRun || other.HasRun
+	n.ComparesMoves = n.ComparesMoves || other.ComparesMoves
+	if n.Used == nil && other.Used != nil {
+		n.Used = map[[2]model.ID]bool{}
+	}
+	maps.Copy(n.Used, other.Used)
+}
+
+// noticesSoFar leaves out ComparesMoves, which calls user code.
+func (s *Search) noticesSoFar() (n Notices) {
+	if s.Sys.Connections == nil {
+		return n
+	}
+	n.HasRun = s.Sys.HasNotice()
+	n.Used = map[[2]model.ID]bool{}
+	for _, m := range s.Sys.Messages[s.Sys.Signals:] {
+		if m.From != m.To {
+			n.Used[[2]model.ID{min(m.From, m.To), max(m.From, m.To)}] = true
+		}
+	}
+	return n
+}
+
+func (s *Search) comparesMoves(e *Evidence) bool {
+	for i := range s.Checker.Properties {
+		p := &s.Checker.Properties[i]
+		readsSeveral := bits.OnesCount64(e.Properties[p.Name].ReadAgents) > 1
+		if p.Kind == model.KindStep && readsSeveral && !s.Checker.IsEachChange(i, &s.Starts[0]) {
+			return true
+		}
+	}
+	return false
+}
