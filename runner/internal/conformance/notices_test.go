@@ -49,15 +49,16 @@ func conformWithNotices(t *testing.T, hasCountdowns bool) (int64, int64) {
 				sys := c.reportedSystem()
 				sys.Lossy = false // only a break may lose a message or a call
 				calls := slices.DeleteFunc(slices.Clone(c.player.calls), func(call *playedCall) bool { return !call.hasEffect })
-				count := &whole
-				if replay(sys, nil, dir, calls) != nil {
-					count = &late
+				isWhole := replay(sys, nil, dir, calls) == nil
+				if isWhole {
+					whole.Add(1)
+				} else {
+					late.Add(1)
 				}
-				count.Add(1)
-				if count == &whole && !c.outages.testsPairs {
+				if isWhole && !c.outages.testsPairs {
 					return checkValid(sys, dir)
 				}
-				return errors.Join(replay(withLateEnds(*sys, c.outages.agents), nil, dir, calls), replayPairs(sys, dir), checkValid(sys, dir))
+				return errors.Join(replay(withLateEnds(*sys, c.outages.agents), nil, dir, calls), replayPairs(sys, dir, calls), checkValid(sys, dir))
 			})
 		})
 	})

@@ -43,19 +43,20 @@ func (l lateListener) Actions() []model.Action[state, note] {
 
 // replayPairs returns an error unless each two agents have a run of the model in which they send
 // and receive what their traces say of each other.
-func replayPairs(sys *model.System, dir string) error {
-	files, err := listTraces(dir)
+func replayPairs(sys *model.System, dir string, calls []*playedCall) error {
+	all, err := stepsOf(sys, dir, calls)
 	if err != nil {
 		return err
 	}
-	for _, ids := range [][2]model.ID{{1, 2}, {1, 3}, {2, 3}} {
+	pairs := [][2]model.ID{{1, 2}, {1, 3}, {2, 3}}
+	if sys.Has(standIn) == nil {
+		pairs = append(pairs, [2]model.ID{caller, standIn})
+	}
+	for _, ids := range pairs {
 		pair := model.System{Name: "pair", Network: model.TCP, Restart: model.IDs(2), Budgets: sys.Budgets}
 		var ends [2]int
 		for i, id := range ids {
-			steps, err := durableSteps(files, id)
-			if err != nil {
-				return err
-			}
+			steps := all[id-1]
 			s := script{steps: steps, peer: ids[1-i], to: model.ID(2 - i)}
 			node := model.Of(s)
 			if model.Notice.Concerns(sys, id) {
@@ -117,7 +118,13 @@ type script struct {
 
 const astray = -1
 
-type reference = model.Message[tracelog.Ref]
+// name is that of a message. A call and its answers have no Ref.
+type name struct {
+	tracelog.Ref
+	Body string
+}
+
+type reference = model.Message[name]
 
 // advance makes the next step, if it fits.
 func (s script) advance(at int, fits func(tracelog.Step) bool) (_ int, sent []reference) {
@@ -126,7 +133,7 @@ func (s script) advance(at int, fits func(tracelog.Step) bool) (_ int, sent []re
 	}
 	for i, m := range s.steps[at].Sent {
 		if m.To == s.peer {
-			sent = append(sent, reference{To: s.to, Body: tracelog.Ref{Point: s.steps[at].Point, Index: i}})
+			sent = append(sent, reference{To: s.to, Body: name{tracelog.Ref{Point: s.steps[at].Point, Index: i}, string(m.Body)}})
 		}
 	}
 	return at + 1, sent
@@ -148,11 +155,17 @@ func (s script) Restart(_ model.ID, _ []model.ID, _, at int) (int, []reference) 
 }
 
 func (s script) Receive(at int, m reference) (int, []reference) {
-	return s.advance(at, func(step tracelog.Step) bool { return step.Move == tracelog.Deliver && *step.Message.Ref == m.Body })
+	return s.advance(at, func(step tracelog.Step) bool {
+		if step.Move != tracelog.Deliver || !s.isFromPeer(step) {
+			return false
+		}
+		hasOtherRef := step.Message.Ref != nil && *step.Message.Ref != m.Body.Ref
+		return !hasOtherRef && string(step.Message.Body) == m.Body.Body
+	})
 }
 
-func (s script) Actions() []model.Action[int, tracelog.Ref] {
-	return []model.Action[int, tracelog.Ref]{{Name: "other", Kind: model.Input, Do: func(at int) (int, []reference, bool) {
+func (s script) Actions() []model.Action[int, name] {
+	return []model.Action[int, name]{{Name: "other", Kind: model.Input, Do: func(at int) (int, []reference, bool) {
 		at, sent := s.advance(at, func(step tracelog.Step) bool { return !s.isFromPeer(step) && !tracelog.First(step.Move) })
 		return at, sent, at != astray
 	}}}

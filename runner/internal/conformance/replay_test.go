@@ -24,21 +24,12 @@ func replay(sys *model.System, versions *rollout, dir string, calls []*playedCal
 	if err != nil {
 		return err
 	}
-	files, err := listTraces(dir)
+	r.steps, err = stepsOf(sys, dir, calls)
 	if err != nil {
 		return err
 	}
-	for i := range agents {
-		r.steps[i], err = durableSteps(files, model.ID(i+1))
-		if err != nil {
-			return err
-		}
-		// The agents have begun in the start state of the model.
+	for i := range agents { // they have begun in the start state of the model
 		r.steps[i] = slices.DeleteFunc(r.steps[i], func(s tracelog.Step) bool { return s.Move == tracelog.Begin })
-	}
-	r.steps[standIn-1], err = stepsOfCalls(r.machine, calls)
-	if err != nil {
-		return err
 	}
 	for _, steps := range r.steps {
 		for _, step := range steps {
@@ -55,6 +46,22 @@ func replay(sys *model.System, versions *rollout, dir string, calls []*playedCal
 		return r.obstacle
 	}
 	return nil
+}
+
+// stepsOf returns those of each node, and then those of the stand-in.
+func stepsOf(sys *model.System, dir string, calls []*playedCall) (all [standIn][]tracelog.Step, err error) {
+	files, err := listTraces(dir)
+	for i := 0; i < agents && err == nil; i++ {
+		all[i], err = durableSteps(files, model.ID(i+1))
+	}
+	if err != nil || len(calls) == 0 {
+		return all, err
+	}
+	m, err := machine.New(sys)
+	if err == nil {
+		all[standIn-1], err = stepsOfCalls(m, calls)
+	}
+	return all, err
 }
 
 // durableSteps returns the steps of an agent that were not rolled back.
@@ -106,6 +113,13 @@ func stepsOfCalls(m *machine.Machine, calls []*playedCall) (steps []tracelog.Ste
 			Point: tracelog.Point{Agent: c.To, Seq: i + 1}, Move: move.String(), At: c.began.UnixMicro(),
 			Message: &tracelog.Received{From: c.From, Body: body},
 		})
+		for _, answer := range answersTo(c.Body) {
+			body, err := m.Body.Append(nil, answer)
+			if err != nil {
+				return nil, err
+			}
+			steps[i].Sent = append(steps[i].Sent, tracelog.Sent{To: c.From, Body: body})
+		}
 	}
 	return steps, nil
 }
