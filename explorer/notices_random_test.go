@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/harness/debug"
 	"github.com/caulk-go/caulk/internal/longtest"
@@ -34,6 +35,8 @@ func TestRandomNotices(t *testing.T) {
 			proofs.compareSystem(t, seed, drawListening(seed))
 		case 7, 8:
 			sys = withChoices(seed, sys)
+		case 10, 11:
+			proofs.compareSystem(t, seed, withoutFaults(drawListening(seed)))
 		case 9:
 			compareReplays(t, sys)
 		}
@@ -51,6 +54,39 @@ func TestRandomSymbolicNotices(t *testing.T) {
 	t.Logf("what was compared: %v", c.counts)
 }
 
+// Each of these systems shows a mistake in one rule, which the first 20 do not.
+func TestSymbolicNoticesOnRareSystems(t *testing.T) {
+	for rule, seed := range map[string]uint64{
+		"a new process is told of a peer that is gone": 311,
+		"what an untold agent sends is lost":           128,
+		"timers wait for a message behind a notice":    107,
+		"all breaks are made in rounds":                165,
+		"a cut of either direction disconnects":        64,
+	} {
+		t.Run(rule, func(t *testing.T) {
+			if !newSymbolicClaims().compareListening(t, seed) {
+				t.Error("the system is too large to compare")
+			}
+		})
+	}
+}
+
+// insistent greets a peer again after each break.
+type insistent struct{ touchy }
+
+func (insistent) Disconnected(n int, b model.Break) (int, []model.Message[int]) {
+	return n, model.Send(b.Peer, 1)
+}
+
+func TestANoticeCanBeOnACycle(t *testing.T) {
+	sys := connectedPair(model.Of(insistent{}), 0)
+	sys.Lossy = true
+	sys.Properties[0] = model.Eventually("greeted", func(v model.View) bool { return model.StateOf[int](v, 1) == 1 })
+	if r, _ := exploreSymbolically(t, sys, symbolic.Options{}); !r.EndsOnCycle {
+		t.Errorf("the result is %+v", r)
+	}
+}
+
 func (c *symbolicClaims) compareListening(t *testing.T, seed uint64) (isSmall bool) {
 	sys := drawListening(seed)
 	sys.Boundary = nil
@@ -61,6 +97,17 @@ func (c *symbolicClaims) compareListening(t *testing.T, seed uint64) (isSmall bo
 		sys = withChoices(seed, sys)
 	}
 	return c.compareDrawn(t, seed, sys)
+}
+
+// withoutFaults returns a system in which all provers apply.
+func withoutFaults(sys model.System) model.System {
+	sys.Cuts, sys.Assumptions = nil, nil
+	for _, f := range model.Faults() {
+		if f.Allowed(&sys) {
+			sys.Budgets[f.Budget] = 0
+		}
+	}
+	return sys
 }
 
 // compareReplays repeats the path of a violation, also as a debugger does, and resumes the search.

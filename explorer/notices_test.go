@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -87,6 +88,10 @@ func TestWhoCanSeeALateEnd(t *testing.T) {
 		"a star":                {2, func(*model.System) {}, false},
 		"a ring with one break": {1, ring, false},
 		"a ring with two":       {2, ring, true},
+		"a stand-in":            {1, func(sys *model.System) { sys.Agents[2] = model.Named("store", model.Of(untouched{touchy{}})) }, true},
+		"the network": {1, func(sys *model.System) {
+			sys.Properties[0] = always(func(v model.View) bool { return len(v.InFlight()) < 3 })
+		}, true},
 		"changes":               {1, func(sys *model.System) { sys.Properties[0] = anyChange }, false},
 		"steps":                 {1, func(sys *model.System) { sys.Properties[0] = anyStep }, true},
 		"steps without a break": {0, func(sys *model.System) { sys.Properties[0] = anyStep }, false},
@@ -111,5 +116,14 @@ func TestAllProversApplyWithoutFaultsAndClaimNone(t *testing.T) {
 		if err != nil || proof == nil || len(proof.Covers) != 1 || proof.Unlimited != nil {
 			t.Errorf("%s: the proof is %+v: %v", prover, proof, err)
 		}
+	}
+}
+
+func TestARecoveryInASnapshotCausesANotice(t *testing.T) {
+	sys := connectedPair(model.Of(mourner{}), 0)
+	sys.Restart, sys.SlowRestarts, sys.Budgets[model.Restarts] = []model.ID{2}, true, 0
+	sys.Snapshot = &model.Snapshot{Locals: []model.Local{{State: 1}, {State: 0, Down: true}}}
+	if r, _ := exploreSymbolically(t, sys, symbolic.Options{}); r.Ending != symbolic.Violated {
+		t.Errorf("the result is %+v", r)
 	}
 }

@@ -176,6 +176,8 @@ func (s *System) checkBudget(b Budget, limit int) error {
 		return fmt.Errorf("the maximum is %d; for no limit, omit the budget", math.MaxInt32)
 	case b == Timeouts:
 		return requireTimer(s)
+	case b == Disconnects && limit == 0: // so the same system can be tried on another network
+		return nil
 	}
 	return faults[slices.IndexFunc(faults, func(f Fault) bool { return f.Budget == b })].check(s)
 }

@@ -81,9 +81,35 @@ func TestOnlyAVersionWithTheMethodIsTold(t *testing.T) {
 	}
 }
 
+func TestARolloutWithoutHeartbeatsHasACaveat(t *testing.T) {
+	for name, c := range map[string]struct {
+		older     model.Node
+		crash     []model.ID
+		hasCaveat bool
+	}{
+		"it adds the method": {model.Of(deaf{}), []model.ID{2}, true},
+		"without a crash":    {model.Of(deaf{}), nil, false},
+		"both have it":       {model.Of(alert{}), []model.ID{2}, false},
+	} {
+		newer := neverTold(model.Of(alert{}))
+		newer.Crash, newer.Properties = c.crash, nil
+		sys, err := scenario.Rolling(neverTold(c.older), newer, scenario.Rollout{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := explorer.Explore(t.Context(), sys, explorer.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if slices.ContainsFunc(r.Caveats, func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatOtherVersion }) != c.hasCaveat {
+			t.Errorf("%s: the caveats are %v", name, r.Caveats)
+		}
+	}
+}
+
 func TestAMethodThatIsNeverCalledGetsANote(t *testing.T) {
 	onFifo := neverTold(model.Of(alert{}))
-	onFifo.Network = model.Fifo
+	onFifo.Network, onFifo.Budgets = model.Fifo, map[model.Budget]int{model.Disconnects: 0}
 	for want, sys := range map[string]model.System{
 		"only tcp has connections":                       onFifo,
 		"a method Disconnect that takes":                 neverTold(model.Of(misspelt{})),

@@ -15,9 +15,11 @@ import (
 func HasNotices(sys *model.System) bool { return len(Listeners(sys)) > 0 }
 
 // CanNotice reports whether a system also allows a move that breaks a connection. On tcp, every
-// fault does.
+// fault does, and so does the recovery of an agent that is down in a snapshot.
 func CanNotice(sys *model.System) bool {
-	return HasNotices(sys) && slices.ContainsFunc(model.Faults(), func(f model.Fault) bool { return f.Allowed(sys) })
+	hasFaults := slices.ContainsFunc(model.Faults(), func(f model.Fault) bool { return f.Allowed(sys) })
+	canRecover := sys.Snapshot != nil && slices.ContainsFunc(sys.Snapshot.Locals, func(l model.Local) bool { return l.Down })
+	return HasNotices(sys) && (hasFaults || canRecover)
 }
 
 // Listeners returns the agents of a system that are told of broken connections.

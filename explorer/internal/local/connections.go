@@ -179,7 +179,12 @@ func (c *Connections) LosesSent(slots, states []uint32, message uint32) bool {
 	return e != nil && c.state(states, e.Agent).Listens && !c.isUp(e, slots, states)
 }
 
-// HasNotice reports whether a known move tells an agent of a break.
-func (t *Table) HasNotice() bool {
-	return t.anyReceived(func(_ uint32, tr *Transition) bool { return tr.Kind == model.Notice })
+// HasNotice reports whether a known move tells an agent of a break, and whether one has an effect.
+func (t *Table) HasNotice() (isTold, reacts bool) {
+	reacts = t.anyReceived(func(state uint32, tr *Transition) bool {
+		isTold = isTold || tr.Kind == model.Notice
+		hasEffect := tr.Next != state || len(tr.Sent) > 0 || tr.Timing.Started != 0 || tr.Number != Unseen
+		return tr.Kind == model.Notice && hasEffect
+	})
+	return isTold, reacts
 }

@@ -9,8 +9,9 @@ import (
 
 // Notices is the evidence about a system whose agents are told of broken connections.
 type Notices struct {
-	HasRun bool                 // Disconnected was called
-	Used   map[[2]model.ID]bool // the connections with a message; the lower ID is first
+	HasRun    bool                 // Disconnected was called
+	HasEffect bool                 // it has done something, or the observer has seen it
+	Used      map[[2]model.ID]bool // the connections with a message; the lower ID is first
 
 	// ComparesMoves says that a property of moves has read several agents, other than each by itself.
 	ComparesMoves bool
@@ -18,6 +19,7 @@ type Notices struct {
 
 func (n *Notices) add(other Notices) {
 	n.HasRun = n.HasRun || other.HasRun
+	n.HasEffect = n.HasEffect || other.HasEffect
 	n.ComparesMoves = n.ComparesMoves || other.ComparesMoves
 	if n.Used == nil && other.Used != nil {
 		n.Used = map[[2]model.ID]bool{}
@@ -30,7 +32,7 @@ func (s *Search) noticesSoFar() (n Notices) {
 	if s.Sys.Connections == nil {
 		return n
 	}
-	n.HasRun = s.Sys.HasNotice()
+	n.HasRun, n.HasEffect = s.Sys.HasNotice()
 	n.Used = map[[2]model.ID]bool{}
 	for _, m := range s.Sys.Messages[s.Sys.Signals:] {
 		if m.From != m.To {

@@ -47,28 +47,54 @@ func (j *judge) checkNotices() {
 //
 // A node hears of a break before any message that depends on it. So a late step of one end could as
 // well have come before the break, unless something sees the order of independent steps, or two
-// breaks demand opposite orders. For that, news must travel around a ring of connections.
+// breaks demand opposite orders. For that, news must travel around a ring of connections. Only
+// nodes pass on the news of a break, so with a stand-in in that ring, one break is enough.
 func (j *judge) witnessOfLateEnds() string {
 	sys, seen := j.sys, j.Evidence.Notices
 	observed := slices.DeleteFunc(sys.Population(), func(id model.ID) bool { return sys.Observer == nil || !sys.Observer.Sees(id) })
 	switch {
+	case !seen.HasEffect:
 	case sys.HasCountdowns():
 		return "a countdown"
 	case len(observed) > 1:
 		return "the observer"
 	case seen.ComparesMoves:
 		return "a property of moves"
-	case canBreakTwo(sys) && hasRing(seen.Used, len(sys.Agents)):
+	case slices.ContainsFunc(j.checked, func(p model.Property) bool { return j.found.Properties[p.Name].ReadsNetwork }):
+		return "a property that reads the messages in flight"
+	case canBreak(sys, 1) && sharesStandIn(sys, seen.Used):
+		return "a stand-in that both use"
+	case canBreak(sys, 2) && hasRing(seen.Used, len(sys.Agents)):
 		return "a second break"
 	}
 	return ""
 }
 
-// canBreakTwo reports whether two connections can break whose ends keep running.
-func canBreakTwo(sys *model.System) bool {
+// canBreak reports whether so many connections can break whose ends keep running.
+func canBreak(sys *model.System, count int) bool {
 	drops, isLimited := sys.Budgets[model.Drops]
 	losesAny := sys.Lossy && !isLimited
-	return losesAny || drops+sys.Budgets[model.Disconnects] > 1 || sys.Budgets[model.Partitions] > 0
+	return losesAny || drops+sys.Budgets[model.Disconnects] >= count || sys.Budgets[model.Partitions] > 0
+}
+
+// sharesStandIn reports whether both ends of a connection also use an agent that a player could
+// replace: it has another role, and is not told of breaks.
+func sharesStandIn(sys *model.System, connections map[[2]model.ID]bool) bool {
+	for _, third := range sys.Population() {
+		role := sys.Node(third).Role()
+		if role == "" || model.Notice.Concerns(sys, third) {
+			continue
+		}
+		uses := func(id model.ID) bool {
+			return connections[[2]model.ID{min(id, third), max(id, third)}] && sys.Node(id).Role() != role
+		}
+		for ends := range connections { //tidy:unordered any one suffices
+			if uses(ends[0]) && uses(ends[1]) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // hasRing reports whether some connections form a cycle.
