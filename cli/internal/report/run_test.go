@@ -46,7 +46,7 @@ func TestRunEndsWithItsVerdict(t *testing.T) {
 func TestAValidVerdictPointsToItsNotes(t *testing.T) {
 	var page terminal.Page
 	WriteValidation(&page, &validate.Report{Verdict: validate.Valid, Steps: 7, Notes: []string{"a message is lost"}}, &model.System{})
-	const want = "\nnote: a message is lost\n\nvalid: a behaviour of the model, in all 7 steps; but no search has tried what the notes name\n"
+	const want = "\nnote: a message is lost\n\nvalid: a behaviour of the model, in all 7 steps; but no search has tried what the notes name; no property was judged\n"
 	if !strings.HasSuffix(page.String(), want) {
 		t.Errorf("the page is\n%s", &page)
 	}
