@@ -181,9 +181,9 @@ func (r *route) request(ctx context.Context, body []byte) (response, error) {
 	if err != nil {
 		return response{}, err
 	}
-	request.Host = "localhost"     // see port.permit
-	if len(body) > smallestPiece { // net/http sends a plain body in one write with the header
-		patience := r.patienceFor(len(body))
+	request.Host = "localhost" // see port.permit
+	patience := r.patienceFor(len(body))
+	if len(body) > firstSize || patience > stallTime { // a watched body costs net/http a write and a buffer
 		open := func() io.ReadCloser { return io.NopCloser(watchedBody{bytes.NewReader(body), stall, patience}) }
 		request.Body = open()
 		request.GetBody = func() (io.ReadCloser, error) { return open(), nil }
