@@ -111,10 +111,12 @@ func (r *route) takeEmptyResponse(ctx context.Context) error {
 		r.log().PrintOnce(r.address, "%s answers with an empty 200, even to an invalid packet, so the messages to agent %d wait: "+
 			"probably a proxy does not know the host localhost; your own server must answer an error of Node.Receive with 400", r.address, r.to)
 	}
+	if r.refusesProbe {
+		r.sendsStamps = false
+		r.n.Hear(r.to, nil, wire.LinkHead{})
+	}
 	if !hasRefusedBefore || !r.refusesProbe {
 		return errUnconfirmed // and not the probe's error, which can claim that nothing has arrived
 	}
-	r.sendsStamps = false
-	r.n.Hear(r.to, nil, wire.LinkHead{})
 	return nil
 }

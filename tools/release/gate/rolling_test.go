@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"io"
@@ -54,9 +55,10 @@ func splitPacket(packet []byte) (header []byte, number uint64, messages []byte) 
 // firstPacket returns the first packet with messages that a put makes agent 1 send to agent 2.
 func (s subject) firstPacket(flags []string) []byte {
 	packets := make(chan []byte, 1)
-	peer := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	peer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		packet, err := io.ReadAll(r.Body)
-		if err != nil {
+		if err != nil || !bytes.Contains(packet, []byte(`{"format":`)) { // as in every release
+			http.Error(w, "it was not written by caulk", http.StatusBadRequest)
 			return
 		}
 		if _, _, messages := splitPacket(packet); len(messages) > 0 && len(packets) == 0 {
