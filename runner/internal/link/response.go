@@ -78,7 +78,7 @@ func (r *route) takeResponse(ctx context.Context, a response) error {
 		return r.takeEmptyResponse(ctx)
 	case a.status == http.StatusServiceUnavailable && string(a.body) == r.n.c.ErrStopped.Error()+"\n":
 		return r.n.c.ErrStopped
-	case a.asksAgain(), a.isTooLarge():
+	case a.asksAgain(), a.isTooLarge(), a.says(wire.PieceFormat): // send tries another way
 	case a.status == http.StatusBadRequest, a.status == http.StatusForbidden: // a node says why
 		r.log().PrintOnce(r.address, "agent %d at %s rejects this node: %.200q", r.to, r.address, a.body)
 	default:

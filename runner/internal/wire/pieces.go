@@ -12,9 +12,11 @@ import (
 // A piece consists of piecePrefix, which earlier releases refuse; the size of the packet and the
 // offset of the piece; the packet's head, after its length; and the data. So each piece is checked
 // like a packet, and says to which one it belongs.
-const pieceFormat = "caulk/piece/v1"
 
-var piecePrefix = LengthAndJSON(Identity{Format: pieceFormat})
+// PieceFormat is in piecePrefix, and in its rejection.
+const PieceFormat = "caulk/piece/v1"
+
+var piecePrefix = LengthAndJSON(Identity{Format: PieceFormat})
 
 // ErrMissingPiece makes the sender begin again.
 var ErrMissingPiece = errors.New("an earlier piece of the packet is missing")
