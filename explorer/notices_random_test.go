@@ -102,6 +102,9 @@ func (c *symbolicClaims) compareListening(t *testing.T, seed uint64) (isSmall bo
 // withoutFaults returns a system in which all provers apply.
 func withoutFaults(sys model.System) model.System {
 	sys.Cuts, sys.Assumptions = nil, nil
+	if sys.Budgets == nil {
+		sys.Budgets = map[model.Budget]int{}
+	}
 	for _, f := range model.Faults() {
 		if f.Allowed(&sys) {
 			sys.Budgets[f.Budget] = 0
