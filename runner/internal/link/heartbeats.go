@@ -52,11 +52,11 @@ func (l *link) paceConnections(ctx context.Context) {
 		return
 	}
 	present := l.n.Runs().ends[l.to-1].Number
-	if present == l.connection {
+	if present == l.usedConnection {
 		return
 	}
 	timers.Sleep(ctx, min(minPause-time.Since(l.connectedAt), l.untilBeat()), nil)
-	l.connection, l.connectedAt = present, time.Now()
+	l.usedConnection, l.connectedAt = present, time.Now()
 }
 
 // showGap lets a heartbeat break the connection, once a queue that was full has sent what it held.
@@ -68,7 +68,7 @@ func (l *link) showGap(ctx context.Context) {
 	}
 	e := l.n.Runs().ends[l.to-1]
 	l.mu.Lock()
-	isAtGap := l.isAtGap() && l.queue.connection == e.Number
+	isAtGap := l.isAtGap() && l.connection == e.Number
 	l.mu.Unlock()
 	if !isAtGap {
 		return

@@ -185,19 +185,53 @@ func TestAnEmptyResponseAloneConfirmsNothing(t *testing.T) {
 }
 
 func TestAProxyThatLimitsTheRateLosesNothing(t *testing.T) {
-	onLine(t, "ten requests a second", func(l *line) {
-		limiter, hasRoute := rate.NewLimiter(10, 1), false
-		l.serve = func(w http.ResponseWriter, r *http.Request) {
-			if !limiter.Allow() {
-				w.WriteHeader(http.StatusTooManyRequests)
-			} else if hasRoute {
-				l.asOwnServer(w, r)
+	for _, status := range []int{http.StatusTooManyRequests, http.StatusServiceUnavailable} {
+		onLine(t, fmt.Sprint(status), func(l *line) {
+			limiter, hasRoute := rate.NewLimiter(10, 1), false
+			l.serve = func(w http.ResponseWriter, r *http.Request) {
+				if !limiter.Allow() {
+					http.Error(w, "<html></html>", status)
+				} else if hasRoute {
+					l.asOwnServer(w, r)
+				}
 			}
+			l.expect(l.send(time.Minute, 1, 1<<20, 1))
+			hasRoute = true
+			l.expect(l.send(time.Minute), 1, 1<<20, 1)
+		})
+	}
+}
+
+func TestRequestsGrowOnALongFastLine(t *testing.T) {
+	p := newPace()
+	for range 20 {
+		p.accepted(p.size, 800*time.Millisecond+time.Duration(p.size), time.Second)
+	}
+	if p.size != packetSize {
+		t.Errorf("the size is %d", p.size)
+	}
+}
+
+func TestHeartbeatsDoNotLetRequestsGrow(t *testing.T) {
+	p := newPace()
+	p.accepted(100, time.Microsecond, time.Second)
+	if p.size != firstSize {
+		t.Errorf("the size is %d", p.size)
+	}
+}
+
+func TestFewRequestsExceedTheLimitOfAProxy(t *testing.T) {
+	p, rejected := newPace(), 0
+	for range 100 {
+		if p.size > 100_000 {
+			p.rejected(p.size)
+			rejected++
 		}
-		l.expect(l.send(time.Minute, 1, 1<<20, 1))
-		hasRoute = true
-		l.expect(l.send(time.Minute), 1, 1<<20, 1)
-	})
+		p.accepted(p.size, time.Millisecond, time.Second)
+	}
+	if rejected > 10 {
+		t.Errorf("beside 100 requests, %d were rejected", rejected)
+	}
 }
 
 func TestRequestsShrinkBeforeTheyOutlastASilence(t *testing.T) {

@@ -31,7 +31,6 @@ const (
 
 	maxNumbers  = 4 * binary.MaxVarintLen64 // what a packet needs for a message, besides its body
 	maxOverhead = 16 << 10                  // and for its head
-	usualHead   = 1 << 10
 )
 
 // link queues the messages to one agent until the transport accepts them.
@@ -48,7 +47,7 @@ type link struct {
 	sentAt         time.Time // when the last attempt began
 	unreachedSince time.Time // the first of the attempts that have failed in a row
 	isReported     bool      // the log has them
-	connection     breaks.Number
+	usedConnection breaks.Number
 	connectedAt    time.Time     // when the link began to use that connection
 	grace          time.Duration // see showGap
 
@@ -277,10 +276,7 @@ func (l *link) fill() (p *packet, wait time.Duration) {
 		return p, WaitPause
 	}
 	size := len(l.n.c.Dialect.Schema) + l.n.sizeOfConnections()
-	limit := packetSize - maxOverhead
-	if http, isHTTP := l.n.Transport.(*peers); isHTTP {
-		limit = min(limit, http.routes[l.to].size-usualHead)
-	}
+	limit := l.n.roomOfPacket(l.to)
 	hasRoom := func(m wire.Message) bool { return p.isEmpty() || size+m.Size() < limit }
 	now, wait := time.Now(), time.Hour // or until notify
 	isHeld := l.n.connections != nil && l.n.Runs().ends[l.to-1].holdsMessages()

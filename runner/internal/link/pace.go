@@ -1,6 +1,9 @@
 package link
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // The buffers of sockets and proxies can take a whole request at once. Only its response then shows
 // progress. So requests are kept small enough for that to come soon, much as TCP sizes its window.
@@ -18,16 +21,23 @@ type pace struct {
 	size     int           // of the next request, at most
 	safeSize int           // above it, the size grows slowly, because a proxy has refused twice as much
 	took     time.Duration // the last full request, or the slowest failure since
+
+	roundTrip time.Duration // the fastest of the smallest requests; 0: unknown
 }
 
 func newPace() pace { return pace{size: firstSize, safeSize: packetSize} }
 
-// accepted aims at requests that take half of a time limit.
+// accepted aims at requests that take half of what a round trip leaves of a time limit.
 func (p *pace) accepted(bytes int, took, limit time.Duration) {
 	const reach = 8 // a line can take a small burst at once, which says little about a large one
 	if bytes >= p.size/2 {
 		p.took = took
 	}
+	if bytes <= smallestPiece {
+		p.roundTrip = min(cmp.Or(p.roundTrip, took), took)
+	}
+	took = max(0, took-p.roundTrip)
+	limit -= p.roundTrip
 	grown := min(reach*bytes, max(min(2*p.size, p.safeSize), p.size+p.size/16))
 	inTime := float64(bytes) * float64(limit/2) / float64(took+1)
 	p.size = max(p.size, int(min(inTime, float64(grown), packetSize)))

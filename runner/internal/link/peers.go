@@ -64,6 +64,17 @@ func (p *peers) close() {
 	}
 }
 
+// roomOfPacket returns how many bytes of messages the next packet to a peer should have. Only the
+// goroutine of that link may call it.
+func (n *Net) roomOfPacket(to model.ID) int {
+	const usualHead = 1 << 10 // with it, the packet should still fit into one request
+	room := packetSize - maxOverhead
+	if p, isHTTP := n.Transport.(*peers); isHTTP {
+		return min(room, p.routes[to].size-usualHead)
+	}
+	return room
+}
+
 // A packet with one of these errors has not arrived, and is not sent again.
 var (
 	errLost     = errors.New("the packet is lost")

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/timers"
@@ -46,10 +47,17 @@ func (a response) isTooLarge() bool { return a.status == http.StatusRequestEntit
 
 func (a response) says(text string) bool { return bytes.Contains(a.body, []byte(text)) }
 
+// isThrottled reports whether it can come from a proxy that limits the rate of requests. nginx then
+// answers with its error page for 503.
+func (a response) isThrottled() bool {
+	isErrorPage := a.status == http.StatusServiceUnavailable && a.says("<html")
+	return isErrorPage || a.status == http.StatusTooManyRequests
+}
+
 // isRefusal reports whether it can be a server's answer to an error of Node.Receive.
 func (a response) isRefusal() bool {
-	switch a.status {
-	case http.StatusRequestTimeout, http.StatusTooManyRequests, http.StatusBadGateway, http.StatusGatewayTimeout:
+	ofProxies := []int{http.StatusRequestTimeout, http.StatusBadGateway, http.StatusGatewayTimeout}
+	if a.isThrottled() || slices.Contains(ofProxies, a.status) {
 		return a.says("not written by caulk") // otherwise it is that of a proxy
 	}
 	return a.status >= http.StatusBadRequest
@@ -101,7 +109,7 @@ const probe = "\x0bcaulk probe\x00\x00\x00"
 // route at any time, so the response counts only between two probes that were refused.
 func (r *route) takeEmptyResponse(ctx context.Context) error {
 	toProbe, err := r.request(ctx, []byte(probe))
-	if toProbe.status == http.StatusTooManyRequests { // each probe follows its packet at once
+	if toProbe.isThrottled() { // each probe follows its packet at once
 		timers.Sleep(ctx, MaxPause, nil)
 		toProbe, err = r.request(ctx, []byte(probe))
 	}
