@@ -76,6 +76,8 @@ func (c *propertyChecker) judge(p model.Property, q *Property, t *transition) an
 		}
 		c.excuse(p.Name, t)
 		a = answer{applies: a.applies && p.Kind != model.KindSometimes, unknown: doubt}
+	} else {
+		delete(c.lasts, p.Name)
 	}
 	id, mayBeAlive := c.firstMaybeAlive()
 	if mayBeAlive && cmp.Or(a.unknown, q.NotJudged) == "" { // a reading of many delayed messages is slow
@@ -87,6 +89,7 @@ func (c *propertyChecker) judge(p model.Property, q *Property, t *transition) an
 // judgeObserver treats a failure of the observer like that of a property.
 func (c *propertyChecker) judgeObserver(t *transition) {
 	if t.traced.err == nil || c.lapsed == nil {
+		delete(c.lasts, noPanic)
 		c.checkObserver(t.record, t.traced.err)
 		return
 	}

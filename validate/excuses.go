@@ -89,6 +89,8 @@ func (c *propertyChecker) retry(name string, t *transition, read reading) trial 
 // review applies the rules to a failure in the traced world. A doubt says why it is not judged.
 func (c *propertyChecker) review(name string, t *transition, ask question) (stands bool, doubt string) {
 	lapsed, isFirst := ask(c.retry(name, t, asLapsed)), c.excused[name] == nil
+	isNew := !c.lasts[name]
+	c.lasts[name] = lapsed.decides
 	if isFirst && t.returned != nil {
 		canMissMessages := t.returned.hasSent || c.reads.hasObserver // they have never left
 		if canMissMessages && ask(c.try(c.withSilences(t.from), t, nil)).decides {
@@ -111,7 +113,7 @@ func (c *propertyChecker) review(name string, t *transition, ask question) (stan
 	next := c.retry(name, t, asUnstored)
 	unstored := ask(next)
 	switch {
-	case needsSameTerm && isFirst:
+	case needsSameTerm && isNew:
 		return true, ""
 	case !unstored.decides && passes(c.asRestarted):
 		doubt = cmp.Or(unstored.unknown, unstored.guess)

@@ -104,6 +104,30 @@ func TestFailovers(t *testing.T) {
 	checkSilences(t, cases)
 }
 
+func TestAnEarlierFailoverExcusesNoSecondLeaderOfATerm(t *testing.T) {
+	fails := func(a, b post) bool {
+		isFailover, isOneTerm := a.Term == 1 && b.Term == 2, a.Term == 3 && b.Term == 3
+		return a.Role == "leader" && b.Role == "leader" && (isFailover || isOneTerm)
+	}
+	agent := model.Of(official{expiresAs: "candidate", raises: true, recurs: true})
+	sys := &model.System{Agents: []model.Node{agent, agent}, Restart: model.IDs(2), Properties: []model.Property{neverInPosts(fails)}}
+	r := newRun(t, sys)
+	r.act(0, 1, "take")
+	r.stop(1)
+	r.act(10, 2, "take")
+	r.act(10, 2, "take")
+	r.reincarnate(2, tracelog.Restart)
+	r.reincarnate(1, tracelog.Restart)
+	r.act(11, 1, "take")
+	r.act(11, 1, "take")
+	r.stop(1)
+	r.act(20, 2, "take")
+	report := check(t, sys, r.write())
+	if report.Verdict != Violated || report.Violation.Point.Incarnation != 1 {
+		t.Errorf("the report is %+v", report)
+	}
+}
+
 func neverInPosts(fails func(a, b post) bool) model.Property {
 	return never(func(v model.View) bool { return fails(model.StateOf[post](v, 1), model.StateOf[post](v, 2)) })
 }

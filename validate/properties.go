@@ -31,6 +31,7 @@ type propertyChecker struct {
 	lapsed, alive *world // nil until a node has been silent: see silence.go
 	silent        map[model.ID]*silence
 	excused       map[string]*excuse // by property, if it has failed only because of a lease that had ended
+	lasts         map[string]bool    // by property: its last evaluation has needed rule 3 or 4 of excuses.go
 	observed      []countedExpiry    // those that have changed the observer of the lapsed world
 	leaseDoubt    string             // see doubtAboutLeases
 
@@ -60,7 +61,7 @@ func newPropertyChecker(m *machine.Machine, n *network, r *Report) *propertyChec
 		Machine: m, prober: m.Prober(), network: n, result: r,
 		traced: &world{states: make([]any, agents), guesses: make([]string, agents)},
 		silent: map[model.ID]*silence{}, excused: map[string]*excuse{}, bytes: make([][]byte, agents),
-		awaited: map[model.ID]tracelog.Point{},
+		awaited: map[model.ID]tracelog.Point{}, lasts: map[string]bool{},
 	}
 }
 
