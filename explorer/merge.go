@@ -19,7 +19,8 @@ func (s Shard) String() string { return fmt.Sprintf("%d/%d", s.Number, s.Of) }
 // Merge combines the reports of shards of one random search, given in any order. The result has the
 // shortest violation and witnesses, and the sums of walks, transitions and workers. Shards can visit
 // the same states, so counts of states are the largest of any shard. Notes say this, and whether shards
-// are missing. Merge returns an error if the reports are not different shards of the same search.
+// are missing. A note that every shard has stays. Merge returns an error if the reports are not
+// different shards of the same search.
 func Merge(reports []*Report) (*Report, error) {
 	if len(reports) == 0 || slices.ContainsFunc(reports, func(r *Report) bool { return !r.isShard() }) {
 		return nil, errors.New("only unmodified reports of shards of a random search can be merged")
@@ -30,7 +31,7 @@ func Merge(reports []*Report) (*Report, error) {
 		Schema: Schema, Setting: first.Setting, Search: first.Search, Seed: first.Seed, Walks: new(int64),
 		Verdict: Incomplete, Assumptions: first.Assumptions, Bounds: []Bound{}, Properties: slices.Clone(first.Properties),
 		Reduce: append([]string{}, first.Reduce...), Unexercised: slices.Clone(first.Unexercised), Caveats: withSubjects(first.Caveats),
-		Notes: []string{"shards can visit the same states, so the number of states is that of the largest shard"},
+		Notes: slices.Clone(first.Notes),
 	}
 	for i, r := range reports {
 		if r.Shard.Of != first.Shard.Of || *r.Seed != *first.Seed || !slices.Equal(r.Flags(), first.Flags()) ||
@@ -42,6 +43,7 @@ func Merge(reports []*Report) (*Report, error) {
 		}
 		all.add(r)
 	}
+	all.Notes = slices.Insert(all.Notes, 0, "shards can visit the same states, so the number of states is that of the largest shard")
 	if len(reports) < first.Shard.Of {
 		all.Notes = append(all.Notes, fmt.Sprintf("there are reports of only %d of %d shards", len(reports), first.Shard.Of))
 	}
@@ -89,6 +91,7 @@ func (r *Report) add(shard *Report) {
 		}
 	}
 	r.Unexercised = slices.DeleteFunc(r.Unexercised, func(gap string) bool { return !slices.Contains(shard.Unexercised, gap) })
+	r.Notes = slices.DeleteFunc(r.Notes, func(note string) bool { return !slices.Contains(shard.Notes, note) })
 	if r.LeftOut == nil { // the shards of v0.1.8 and earlier releases lack it
 		r.LeftOut = shard.LeftOut
 	}

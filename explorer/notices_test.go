@@ -60,6 +60,25 @@ func (mourner) Restart(_ model.ID, _ []model.ID, _, n int) (int, []model.Message
 	return n, nil
 }
 
+func TestMergedShardsSayThatDisconnectedNeverRan(t *testing.T) {
+	var shards []*explorer.Report
+	for number := 1; number <= 2; number++ {
+		o := explorer.Options{Search: explorer.Random, MaxStates: 10, Shard: explorer.Shard{Number: number, Of: 2}}
+		shards = append(shards, explore(t, connectedPair(model.Of(mourner{}), 0), o))
+	}
+	says := func() bool {
+		r, err := explorer.Merge(shards)
+		return err == nil && strings.Contains(strings.Join(r.Notes, "\n"), "Disconnected never ran")
+	}
+	if !says() {
+		t.Error("the note of all shards is lost")
+	}
+	shards[1].Notes = nil
+	if says() {
+		t.Error("the note of only one shard stays")
+	}
+}
+
 func TestANewProcessIsToldOfAPeerThatIsGone(t *testing.T) {
 	sys := connectedPair(model.Of(mourner{}), 0)
 	sys.Restart, sys.Budgets[model.Restarts] = []model.ID{1}, 1

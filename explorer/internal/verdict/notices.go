@@ -34,7 +34,11 @@ func (j *judge) checkNotices() {
 		return
 	}
 	if !j.Evidence.Notices.HasRun {
-		j.Notes = append(j.Notes, "the method Disconnected never ran"+j.extent()+": allow a fault that breaks a connection, such as a disconnect")
+		note := "the method Disconnected never ran" + j.extent()
+		if !canBreak(j.sys, 1) {
+			note += ": allow a fault that breaks a connection, such as a disconnect"
+		}
+		j.Notes = append(j.Notes, note)
 		return
 	}
 	if witness := j.witnessOfLateEnds(); witness != "" {
