@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -94,6 +95,18 @@ func (e *Effort) giveHeadStart(m *method) {
 	if first := e.favourite(m); first != nil {
 		e.turnOf(BreadthFirst).after = e.HeadStart
 		first.after = 0
+	}
+	isListAhead := m == nil || m.kind == BreadthFirst
+	if !isListAhead || !call.HasNotices(e.System) {
+		return
+	}
+	// With notices, diagrams pay only in large settings. In small ones, a race costs more than the
+	// list, and misleads the forecasts; see part/queue in bench/effort/corpus.
+	for _, t := range e.loop.turns {
+		if t.kind.proves() && t.kind != BreadthFirst {
+			t.earliest = listLead.Of(t.Unit)
+			t.after = max(t.after, t.earliest)
+		}
 	}
 }
 
