@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,7 +18,6 @@ import (
 	"github.com/caulk-go/caulk/internal/show/digraph"
 	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/internal/show/wording"
-	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -51,14 +49,8 @@ func record(t *testing.T, prefix, name string, sys *model.System, r *explorer.Re
 // returns the names that the outcome lists.
 func writeArtifacts(t *testing.T, prefix string, o outcome.Outcome, sys *model.System, r *explorer.Report, failure string) ([]string, error) {
 	files, err := artifacts(filepath.Join(t.ArtifactDir(), prefix+pathFile), o.Test, sys, r, failure)
-	for _, file := range slices.Sorted(maps.Keys(files)) {
-		o.Files = append(o.Files, prefix+file)
-		err = errors.Join(err, writeArtifact(t, prefix+file, files[file]))
-	}
-	if files[pageFile] != nil {
-		o.Picture, o.Page = prefix+sequenceFile, prefix+pageFile
-	}
-	return o.Files, errors.Join(err, writeArtifact(t, prefix+outcome.File, o.JSON()))
+	names, storeErr := o.Store(t, prefix, files)
+	return names, errors.Join(err, storeErr)
 }
 
 // replays counts those that are recorded, because a test can have several.
@@ -77,22 +69,14 @@ func beginReplay(t testing.TB) (record func(text string, fails bool)) {
 		o := outcome.Outcome{Test: name, Fails: fails, Verdict: []string{"a stored path: " + printable.FirstLine(text)}}
 		err := o.AddToSummary()
 		if outcome.IsWanted() {
-			report := fmt.Sprintf("replay-%d-report.txt", number)
-			o.Files = []string{report}
-			err = errors.Join(err, writeArtifact(t, report, []byte(name+"\n"+text+"\n")), writeArtifact(t, fmt.Sprintf("replay-%d-%s", number, outcome.File), o.JSON()))
+			files := map[string][]byte{outcome.ReportFile: []byte(name + "\n" + text + "\n")}
+			_, storeErr := o.Store(t, fmt.Sprintf("replay-%d-", number), files)
+			err = errors.Join(err, storeErr)
 		}
 		if err != nil {
 			t.Error(printable.Lines(err.Error()))
 		}
 	}
-}
-
-func writeArtifact(t testing.TB, file string, content []byte) error {
-	name := filepath.Join(t.ArtifactDir(), file)
-	if err := wholefile.Write(name, content); err != nil {
-		return wholefile.CannotWrite(name, err)
-	}
-	return nil
 }
 
 func outcomeOf(name string, r *explorer.Report, failure string, more ...string) outcome.Outcome {
@@ -115,11 +99,7 @@ func withDiagrams(o explorer.Options) explorer.Options {
 	return o
 }
 
-const (
-	pathFile     = "path.json"
-	pageFile     = "path.html"
-	sequenceFile = "sequence.svg"
-)
+const pathFile = "path.json"
 
 // artifacts returns the contents of the files, by their names. Go names their folder by a number, so each file has the name of the
 // system. stored is where the file with the path will be.
@@ -127,7 +107,7 @@ func artifacts(stored, name string, sys *model.System, r *explorer.Report, failu
 	const longestTitle = 200
 	title := printable.Line(printable.Shorten(name, longestTitle))
 	text := title + "\n" + strings.TrimSpace(printable.Lines(describe(r, sys)+failure)) + "\n"
-	files := map[string][]byte{"report.txt": []byte(text)}
+	files := map[string][]byte{outcome.ReportFile: []byte(text)}
 	if r == nil {
 		return files, nil
 	}
@@ -165,8 +145,8 @@ func addPath(files map[string][]byte, sys *model.System, v *explorer.Violation, 
 	if err := trace.Write(&path, trace.Path{Setting: &setting, Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}); err != nil {
 		return err
 	}
-	files[pathFile], files[sequenceFile] = path.Bytes(), []byte(page.Sequence())
-	files[pageFile], err = page.HTML()
+	files[pathFile], files[outcome.PictureFile] = path.Bytes(), []byte(page.Sequence())
+	files[outcome.PageFile], err = page.HTML()
 	return err
 }
 

@@ -128,7 +128,7 @@ func drawing(name string, r *explorer.Report) string {
 	if r == nil || r.Violation == nil {
 		return fmt.Sprintf("To draw it, or to step through it in a browser %s:\n    %s\n    %s", install, shell("explore", name, "--svg", "states.svg"), shell("serve", name))
 	}
-	text := fmt.Sprintf("To draw it, or to try other moves in a browser %s:\n    %s\n    %s", install, shell("explore", name, "--sequence", sequenceFile), shell("serve", name))
+	text := fmt.Sprintf("To draw it, or to try other moves in a browser %s:\n    %s\n    %s", install, shell("explore", name, "--sequence", outcome.PictureFile), shell("serve", name))
 	text += fmt.Sprintf("\nTo debug a handler, save the path, add your prints, and replay it (for a breakpoint, see scenario.Debug):\n    %s\n    %s",
 		shell("explore", name, "--json", pathFile), shell("replay", pathFile, "--debug"))
 	if outcome.IsWanted() {

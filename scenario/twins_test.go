@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 )
@@ -141,7 +142,7 @@ func TestTheBrokenTwinOutlivesItsTest(t *testing.T) {
 			return err
 		})
 		isMissing := func(file string) bool { return files["broken-"+file] == "" }
-		if slices.ContainsFunc([]string{"outcome.json", "report.json", pathFile, pageFile}, isMissing) {
+		if slices.ContainsFunc([]string{"outcome.json", "report.json", pathFile, outcome.PageFile}, isMissing) {
 			t.Errorf("%s: a file of the broken twin is missing:\n%s", ending, out)
 		}
 		if got := strings.Count(files["summary.md"], "/pair/broken\n"); got != summaries {

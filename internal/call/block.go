@@ -135,7 +135,7 @@ func (b *blockCall) deliver() (d Delivery, isIdle bool) {
 	var encoded [1]Outcome
 	d.Fails = b.c.encoder.encodeAll(encoded[:], &Site{Agent: b.at.Self}, b.outcomes) != nil
 	d.Outcome = encoded[0]
-	d.Sent = sorted(b.c.sys.Network, d.Sent) // the handler can send in the order of a map
+	d.Sent = InNetworkOrder(b.c.sys.Network, d.Sent) // the handler can send in the order of a map
 	b.Bytes += decodingFactor * (len(d.Next) + sizeOf(d.Sent))
 	return d, false
 }

@@ -101,6 +101,17 @@ func (w *Watch) Call(where func() Site, f func()) (panicked *PanicError) {
 	return nil
 }
 
+// Try calls user code in the calling goroutine, without a time limit. It returns an error if f panics.
+func Try(f func()) (panicked *PanicError) {
+	defer func() {
+		if p := recover(); p != nil {
+			panicked = panicOf(Site{}, p)
+		}
+	}()
+	f()
+	return nil
+}
+
 // reenter acquires the lock after user code, or ends the goroutine if it was abandoned.
 func (w *Watch) reenter() {
 	w.lock.Lock()
@@ -259,5 +270,5 @@ func userStack() string {
 
 func isCaulk(function string) bool {
 	rest, ok := strings.CutPrefix(function, module)
-	return ok && slices.ContainsFunc([]string{"model.", "internal/call.", "internal/agent/choice.", "internal/agent/refine.", "internal/agent/rolling.", "live.", "explorer.", "stepper.", "validate."}, func(p string) bool { return strings.HasPrefix(rest, p) })
+	return ok && slices.ContainsFunc([]string{"model.", "internal/call.", "internal/agent/choice.", "internal/agent/refine.", "internal/agent/rolling.", "live.", "explorer.", "stepper.", "validate.", "scenario/conform."}, func(p string) bool { return strings.HasPrefix(rest, p) })
 }

@@ -102,6 +102,7 @@ var inward = []string{
 	"internal/show/layout",
 	"graphviz",
 	"scenario",
+	"scenario/conform",
 	"service/internal/value",
 	"service/internal/schedule",
 	"service/internal/fake",

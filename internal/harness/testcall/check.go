@@ -176,12 +176,13 @@ func Warn(t *testing.T, file string, warnings []string) {
 	}
 }
 
-// checkPath runs the path of PathFlag. That is no search, so the test is skipped unless it fails.
-func (k Checker[P]) checkPath(c Call) error {
+// OwnPath returns the path of PathFlag, and whether it belongs to a call. To run a path is no
+// search, so the test is skipped unless it fails.
+func OwnPath[P any](c Call, parse func(word string) (P, bool)) (path P, isOwn bool, err error) {
 	c.Helper()
-	path, isOwn, err := ParsePath(c, Flag(PathFlag), k.ParseWord)
+	path, isOwn, err = ParsePath(c, Flag(PathFlag), parse)
 	if err != nil {
-		return err
+		return path, false, err
 	}
 	c.Cleanup(func() {
 		if !c.Failed() && !c.Skipped() {
@@ -190,7 +191,16 @@ func (k Checker[P]) checkPath(c Call) error {
 	})
 	if !isOwn {
 		c.Logf("not checked: the path of -%s belongs to another test, or to another call of Check", PathFlag)
-		return nil
+	}
+	return path, isOwn, nil
+}
+
+// checkPath runs the path of PathFlag.
+func (k Checker[P]) checkPath(c Call) error {
+	c.Helper()
+	path, isOwn, err := OwnPath(c, k.ParseWord)
+	if !isOwn {
+		return err
 	}
 	f, err := k.RunPath(path)
 	advice := fmt.Sprintf("to see whether the bug is fixed, run the test without -%s", PathFlag)

@@ -1,4 +1,4 @@
-// Package testcall contains what the Check functions of packages service and sim share: their steps (check.go), the flags of the
+// Package testcall contains what the Check functions of packages service, sim and conform share: their steps (check.go), the flags of the
 // test binary, the command that runs one path again, kept paths, pages, and the summary. It does not know what a path is, or how one is found.
 package testcall
 
@@ -32,9 +32,9 @@ const MaxEffort = 1_000_000
 
 var _ = func() bool {
 	if testing.Testing() { // another program keeps its flags to itself
-		flag.String(PathFlag, "", "run only this `path` of a service or a cluster, as a failed test prints it")
+		flag.String(PathFlag, "", "run only this `path` of a service, a cluster or a node, as a failed test prints it")
 		flag.Bool(KeepFlag, false, "write the path of a failure to testdata/caulk, where later runs try it first")
-		flag.Int(EffortFlag, 0, "the `amount` of work for each test of a service or a cluster, in place of its Effort: 1 takes 15 to 30 s")
+		flag.Int(EffortFlag, 0, "the `amount` of work for each test of a service, a cluster or a node, in place of its Effort: 1 takes 15 to 30 s")
 		flag.Uint64(SeedFlag, 0, "the `seed` of random executions")
 		flag.Bool(DetailsFlag, false, "print the whole verdict of a service that passes, and the calls that it has reached")
 	}

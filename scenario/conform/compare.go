@@ -1,0 +1,211 @@
+package conform
+
+import (
+	"errors"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/model"
+)
+
+// comparer gives sequences to new nodes.
+type comparer struct {
+	*table
+	*reader
+	subject  subject
+	bubbles  bubbles
+	command  func(sequence) string
+	announce func(i int, s step) // before an event; it can be nil
+
+	canInterrupt bool // the last node was an Interrupter
+	coverage     coverage
+}
+
+// difference is a sequence whose last step has no right result on a node.
+type difference struct {
+	sequence
+	err  error  // of a node without a result
+	diff string // otherwise, how that differs
+}
+
+// isFinal reports whether no other node can run.
+func (d *difference) isFinal() bool {
+	return errors.Is(d.err, errHangs) || errors.Is(d.err, errEndsTest) || errors.Is(d.err, errNoCleanup)
+}
+
+// compare gives a sequence to a new node. It returns the number of steps in which the node has
+// followed the run. After these, it can have taken another right alternative.
+func (c *comparer) compare(s sequence) (followed int, d *difference) {
+	var count int // a node that hangs can still write these two
+	var diff string
+	err := c.bubbles.run(c.command(s), func(t *testing.T) {
+		count, diff = c.follow(c.subject.create(t, s.agent), s)
+	})
+	switch {
+	case err != nil:
+		return 0, &difference{sequence: s.upTo(int(c.bubbles.event.Load())), err: err}
+	case diff != "":
+		return count, &difference{sequence: s.upTo(count), diff: diff}
+	}
+	return count, nil
+}
+
+// follow is compare within the bubble. Alternatives can look alike at first, so it keeps all
+// states in which the node can be.
+func (c *comparer) follow(node adapter, s sequence) (followed int, diff string) {
+	c.canInterrupt = node.interrupt != nil
+	c.coverage.nodes++
+	candidates := []*state{s.steps[0].from}
+	for i, next := range s.steps {
+		c.bubbles.event.Store(int64(i))
+		right, isPossible := c.resultsFrom(candidates, next)
+		if !isPossible {
+			return i, ""
+		}
+		if c.announce != nil {
+			c.announce(i, next)
+		}
+		sent, isMade := c.give(node, next)
+		if !isMade {
+			return i, ""
+		}
+		matching, diff := c.match(node, sent, right)
+		if diff != "" {
+			return i, diff
+		}
+		c.coverage.add(next, matching, len(sent))
+		if next.taken != nil && !slices.Contains(matching, next.taken) {
+			return i, ""
+		}
+		candidates = nil
+		for _, r := range matching {
+			if !slices.Contains(candidates, r.to) {
+				candidates = append(candidates, r.to)
+			}
+		}
+	}
+	return len(s.steps), ""
+}
+
+// resultsFrom returns the right results of a step. It returns false if one of the states does not
+// take its event.
+func (c *comparer) resultsFrom(states []*state, s step) (all []*result, isPossible bool) {
+	for _, from := range states {
+		t := s.transition
+		if from != s.from {
+			t = c.transition(from, s.event)
+		}
+		if t.results == nil {
+			return nil, false
+		}
+		all = append(all, t.results...)
+	}
+	return all, true
+}
+
+// give returns false if the node cannot crash where the step demands it.
+func (c *comparer) give(node adapter, s step) (sent []message, isMade bool) {
+	c.coverage.events++
+	m := s.Move
+	m.Body = c.cloner.Exact(m.Body)
+	if s.taken != nil {
+		m.Choice = s.taken.move.Choice
+	}
+	switch m.Kind {
+	case model.Notice:
+		m.Body = model.Break{Peer: m.From}
+	case model.PowerFailure:
+		m.Action = s.taken.move.Action
+	}
+	switch {
+	case !s.isTorn:
+		return node.do(m), true
+	case node.interrupt != nil:
+		return node.interrupt(m, s.writes)
+	}
+	return nil, false
+}
+
+// match returns the results that agree with a node, or else how it differs from the nearest.
+func (c *comparer) match(node adapter, sent []message, right []*result) (matching []*result, diff string) {
+	sent, envelopes, err := c.inOrder(sent)
+	if err != nil {
+		return nil, err.Error() + "\n"
+	}
+	got := c.read(node, right)
+	for _, r := range right {
+		if slices.Equal(envelopes, r.envelopes) && c.isState(c.completed(got, r.to.value), r.to) {
+			matching = append(matching, r)
+		}
+	}
+	if matching != nil {
+		return matching, ""
+	}
+	var diffs []string
+	for _, r := range right {
+		diffs = append(diffs, c.diffOf(r, sent, envelopes, c.completed(got, r.to.value)))
+	}
+	diff = slices.MinFunc(diffs, func(a, b string) int { return changedLines(a) - changedLines(b) })
+	if len(right) > 1 {
+		diff = "none of the model's alternatives fits; the nearest is shown\n" + diff
+	}
+	return nil, diff
+}
+
+// isState compares by the encoding, as a search does. But Read can only Start a countdown, whose
+// encoding is then not that of a running one.
+func (c *comparer) isState(value any, s *state) bool {
+	if c.codecs.States[s.agent-1].IsEncoding(s.encoding, value) {
+		return true
+	}
+	return c.sys.HasCountdowns() && cmp.Equal(s.value, value, asPlainValues)
+}
+
+var asPlainValues = cmp.Options{
+	cmp.Exporter(func(reflect.Type) bool { return true }),
+	cmp.Comparer(func(a, b model.Countdown) bool { return a.Running() == b.Running() }),
+	cmpopts.EquateEmpty(),
+	cmpopts.EquateNaNs(),
+}
+
+func (c *comparer) diffOf(r *result, sent []message, envelopes []call.Envelope, state any) (text string) {
+	if !slices.Equal(envelopes, r.envelopes) {
+		text += "the messages (-model +node):\n" + diffOf(r.sent, sent)
+	}
+	if !c.isState(state, r.to) {
+		text += "the state (-model +node):\n" + diffOf(r.to.value, state)
+	}
+	return text
+}
+
+func diffOf(expected, actual any) string {
+	diff := cmp.Diff(expected, actual, asPlainValues)
+	if diff == "" { // a method Equal overlooks it
+		diff = cmp.Diff(canonical.Format(expected), canonical.Format(actual))
+	}
+	return strings.NewReplacer("\u00a0", " ", "\t", "  ").Replace(diff) // go-cmp varies its spaces
+}
+
+func changedLines(diff string) int { return strings.Count(diff, "\n-") + strings.Count(diff, "\n+") }
+
+// tear lets nodes crash at each write of the last step of a sequence. It returns the first
+// difference, or nil.
+func (c *comparer) tear(s sequence) *difference {
+	const mostWrites = 1000
+	for writes := range mostWrites {
+		followed, d := c.compare(c.torn(s, writes))
+		if followed < len(s.steps) {
+			return d
+		}
+	}
+	return &difference{sequence: c.torn(s, mostWrites), err: errEndlessWrites}
+}
+
+var errEndlessWrites = errors.New("the method Interrupt must return false if the event has no further write")

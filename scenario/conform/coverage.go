@@ -1,0 +1,138 @@
+package conform
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
+)
+
+// coverage is what nodes have done right so far.
+type coverage struct {
+	nodes, events int
+	compared      []*transition // without the beginnings
+	messages      int           // that nodes have sent
+	diverged      int           // sequences in which the node has taken another alternative
+	isGrowing     bool          // the last walks still had new transitions
+}
+
+func (c *coverage) add(s step, matching []*result, sent int) {
+	c.messages += sent
+	for _, r := range matching {
+		r.isCompared = true
+	}
+	isOwn := slices.ContainsFunc(s.results, func(r *result) bool { return r.isCompared })
+	if s.isCompared || !isOwn {
+		return
+	}
+	s.isCompared = true
+	if s.Kind != model.Beginning {
+		c.compared = append(c.compared, s.transition)
+	}
+}
+
+// verdict returns the lines of a check without a difference, or an error if it has compared nothing.
+func (c *checker) verdict() ([]string, error) {
+	unset := c.fieldNames(func(f *field) bool { return !f.wasSet })
+	switch {
+	case c.coverage.compared == nil:
+		return nil, errors.New("nothing was compared, because no run has an event for these agents: give the system a start, an input or a timer")
+	case c.coverage.messages == 0 && len(unset) == len(c.fields):
+		return nil, errors.New("nothing was compared, because the agents send no message, and Read sets no field: let it set some")
+	}
+	count := func(n int, noun string) string { return printable.Plural(int64(n), noun) }
+	lines := []string{fmt.Sprintf("no difference in %s of %s (%s in %s), which is no proof", count(len(c.coverage.compared), "local transition"),
+		count(len(c.agents), "agent"), count(c.coverage.events, "event"), count(c.coverage.nodes, "sequence"))}
+	add := func(title string, items []string) {
+		if len(items) > 0 {
+			lines = append(lines, printable.Line(title+": "+strings.Join(items, ", ")))
+		}
+	}
+	tried := map[string]bool{}
+	for _, t := range c.coverage.compared {
+		tried[kindOf(t.event)] = true
+	}
+	add("tried", slices.Sorted(maps.Keys(tried)))
+	add("never tried", c.untried(tried))
+	add("never set by Read", unset)
+	add("not always set by Read", c.fieldNames(func(f *field) bool { return f.wasSet && f.wasLeft }))
+	add("other agents", c.otherAgents())
+	if c.coverage.diverged > 0 {
+		lines = append(lines, count(c.coverage.diverged, "sequence")+" ended early, where the node took another right alternative than the run")
+	}
+	if c.coverage.isGrowing {
+		lines = append(lines, "the last runs still had new transitions: for more, raise Options.Effort")
+	}
+	return lines, nil
+}
+
+const tornKind = "a crash between writes"
+
+func kindOf(e event) string {
+	switch {
+	case e.isTorn:
+		return tornKind
+	case e.Kind == model.Deliver:
+		return model.MessageKind(e.Body)
+	case e.Kind == model.Act:
+		return strconv.Quote(e.Action)
+	}
+	return "a " + strings.ReplaceAll(e.Kind.String(), "-", " ")
+}
+
+// untried returns the kinds of events that the agents have, and that no node was given.
+func (c *checker) untried(tried map[string]bool) (kinds []string) {
+	add := func(exists bool, kind string) {
+		if exists && !tried[kind] && !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
+	}
+	of := func(k model.MoveKind) string { return kindOf(event{Move: model.Move{Kind: k}}) }
+	for _, body := range c.sys.Bodies {
+		isTried := slices.ContainsFunc(c.coverage.compared, func(t *transition) bool { return reflect.TypeOf(t.Body) == reflect.TypeOf(body) })
+		add(!isTried, model.MessageKind(body))
+	}
+	for _, id := range c.agents {
+		agent := c.sys.Node(id)
+		for _, a := range agent.Actions() {
+			add(true, strconv.Quote(a.Name))
+		}
+		add(call.HasDisconnected(agent), of(model.Notice))
+		add(true, of(model.Wipe))
+		add(agent.Persists(), of(model.Restart))
+		add(agent.Persists() && c.canInterrupt, tornKind)
+		add(agent.Persists() && !c.canInterrupt, tornKind+" (the adapter is no Interrupter)")
+		add(agent.Buffers(), of(model.PowerFailure))
+		add(agent.Buffers() && agent.CanInterrupt(), "a power failure between writes (no adapter has that event)")
+		add(len(agent.Actions()) > 0, "an action where the agent disables it")
+		add(agent.CanRefuse(), "a message that the agent does not accept")
+		add(len(model.Countdowns(agent)) > 0, "how long a countdown runs (the adapter fires it)")
+	}
+	return kinds
+}
+
+func (c *checker) fieldNames(selects func(*field) bool) (names []string) {
+	for _, f := range c.fields {
+		if selects(f) {
+			names = append(names, cmp.Or(f.name, "the whole state"))
+		}
+	}
+	return names
+}
+
+func (c *checker) otherAgents() (names []string) {
+	for _, id := range c.sys.Population() {
+		if !slices.Contains(c.agents, id) {
+			names = append(names, c.sys.NameOf(id))
+		}
+	}
+	return names
+}

@@ -1,0 +1,131 @@
+package conform
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/model"
+)
+
+// counting returns a system, and its node, which calls a function at its second message.
+func counting(second func() int) (model.System, machine) {
+	node := summing(func(sum int) int {
+		if sum == 1 {
+			return second()
+		}
+		return 1
+	})
+	return paying(model.Of(summing(func(int) int { return 1 })), 1, 1, 1), node
+}
+
+func TestNodesThatFail(t *testing.T) {
+	calls := 0
+	for want, second := range map[string]func() int{
+		"it panics: broken":                    func() int { panic("broken") },
+		"all goroutines of the node are block": func() int { select {} },
+		"leaves goroutines behind": func() int {
+			go func() { select {} }()
+			return 1
+		},
+		"it repeats in only 5 of 10 tries": func() int {
+			calls++
+			return 1 + calls%2
+		},
+	} {
+		sys, node := counting(second)
+		wantIn(t, resultOf(t, sys, subjectOf(node.create), little), want)
+	}
+}
+
+func TestANodeThatHangs(t *testing.T) {
+	outside := make(chan struct{})
+	b := bubbles{t: t, limit: time.Millisecond}
+	if err := b.run("", func(*testing.T) { <-outside }); err != errHangs {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+const childVariable = "CONFORM_CHILD"
+
+// TestChild is run by the tests below.
+func TestChild(t *testing.T) {
+	mode := os.Getenv(childVariable)
+	sys, node := counting(func() int {
+		switch mode {
+		case "", "fixed":
+			return 1
+		case "panics":
+			go panic("in a goroutine")
+			synctest.Wait()
+		}
+		return 7
+	})
+	wants := map[string]string{"known": "+ 8", "other": "+ 9", "fixed": "+ 8"}
+	Check(t, sys, node.create, Options{WantDifference: wants[mode]})
+}
+
+func child(t *testing.T, mode string, passes bool, flags ...string) string {
+	t.Helper()
+	command := exec.Command(os.Args[0], append(flags, "-test.v", "-test.run=^TestChild$")...)
+	command.Env = append(os.Environ(), childVariable+"="+mode, "CAULK_SUMMARY=")
+	output, err := command.CombinedOutput()
+	if (err == nil) != passes {
+		t.Errorf("%s ends with %v:\n%s", mode, err, output)
+	}
+	return string(output)
+}
+
+func TestThePrintedCommandRunsTheSequence(t *testing.T) {
+	for mode, want := range map[string]string{"differs": "- 2, + 8", "panics": "panic: in a goroutine"} {
+		flag := regexp.MustCompile(`-` + testcall.PathFlag + `=[\w.-]+`).FindString(child(t, mode, false))
+		wantIn(t, child(t, mode, false, flag), "2. receives 1 from agent 2", want)
+		wantIn(t, child(t, "", true, flag), "to see whether the bug is fixed", "--- SKIP")
+		wantIn(t, child(t, "", false, strings.Replace(flag, ".m", ".mAAAAA", 1)), "no longer has this sequence")
+	}
+}
+
+func TestAKnownDifference(t *testing.T) {
+	wantIn(t, child(t, "known", true), "as expected, bank differs")
+	wantIn(t, child(t, "other", false), `wants a difference with "+ 9"`)
+	wantIn(t, child(t, "fixed", false), "no difference in", "wants a difference")
+}
+
+func TestArtifacts(t *testing.T) {
+	folder := t.TempDir()
+	child(t, "differs", false, "-test.artifacts", "-test.outputdir="+folder)
+	files := map[string]string{}
+	err := filepath.WalkDir(folder, func(name string, _ os.DirEntry, err error) error {
+		content, _ := os.ReadFile(name) // a folder has none
+		files[filepath.Base(name)] = string(content)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantIn(t, files["conform-1-outcome.json"], `"fails": true`, `"picture": "conform-1-sequence.svg"`)
+	wantIn(t, files["conform-1-sequence.svg"], "bank differs")
+}
+
+func FuzzWord(f *testing.F) {
+	for _, text := range []string{"1.0.0.m", "1.0.1.m", "2.0.0.m", "1.9.0.m", "1.0.0.mAAAAA", "-1"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		w, ok := parseWord(text)
+		c, err := newChecker(test{Call: testcall.Next(t), sys: new(banking("")), subject: bankWith("")})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := c.sequenceOf(w)
+		if ok && err == nil && wordOf(s).String() != text {
+			t.Errorf("it becomes %s", wordOf(s))
+		}
+	})
+}
