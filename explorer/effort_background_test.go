@@ -3,6 +3,8 @@ package explorer_test
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/longtest"
@@ -32,16 +34,17 @@ func TestHuntsOverlapOnlyIfAllCodeIsPermitted(t *testing.T) {
 		"an observer":   func(sys *model.System) { sys.Observer = model.Observe(0, func(int, model.Event) int { return 0 }) },
 	} {
 		var handlers overlaps
-		sys := scorers(watching[score](&handlers), ignore)
+		sys := scorers(func(score) {
+			if handlers.running.Add(1) > 1 {
+				handlers.found.Store(true)
+			}
+			<-time.After(time.Nanosecond) // in a bubble, all calls that can begin do so first
+			handlers.running.Add(-1)
+		}, ignore)
 		sys.Properties = sys.Properties[:1]
 		sys = permitted(sys)
 		add(&sys)
-		inHunts(t, sys, 4, 4)
-
-		// The hunts take milliseconds, so a busy machine can run them one after another.
-		for tries := 0; added == "nothing" && !handlers.found.Load() && tries < 50; tries++ {
-			inHunts(t, sys, 4, 4)
-		}
+		synctest.Test(t, func(t *testing.T) { inHunts(t, sys, 4, 4) })
 		if got := handlers.found.Load(); got != (added == "nothing") {
 			t.Errorf("%s is added, and the handlers overlap: %t", added, got)
 		}

@@ -1,13 +1,17 @@
 package runner
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http/httptest"
 	"os"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/caulk-go/caulk/model"
@@ -43,12 +47,15 @@ func (p pipe) Send(ctx context.Context, _ model.ID, packet []byte) error {
 }
 
 // onSlowDisk returns a node with a slow disk, and the packets that it sends.
-func onSlowDisk(t *testing.T) (*shop, *slowStorage, pipe) {
+func onSlowDisk(t *testing.T, changes ...func(*Config)) (*shop, *slowStorage, pipe) {
 	t.Helper()
 	sent := make(pipe)
 	s := openShop(t, func(c *Config) {
 		c.Listener.Close()
 		c.Listener, c.Transport = nil, sent
+		for _, change := range changes {
+			change(c)
+		}
 	})
 	d := &slowStorage{s.store.Storage, make(chan []byte), make(chan error)}
 	s.store.Storage = d
@@ -58,8 +65,13 @@ func onSlowDisk(t *testing.T) (*shop, *slowStorage, pipe) {
 
 // Messages, answers and the status leave the node only after everything that they depend on is
 // durable.
-func TestNothingLeavesBeforeItIsDurable(t *testing.T) {
-	s, d, sent := onSlowDisk(t)
+func TestNothingLeavesBeforeItIsDurable(t *testing.T) { synctest.Test(t, checkThatNothingLeaves) }
+
+func checkThatNothingLeaves(t *testing.T) {
+	s, d, sent := onSlowDisk(t, func(c *Config) { // a socket would stop the clock of the bubble
+		c.Clients.Close()
+		c.Clients = nil
+	})
 	answers := make(chan string, 3)
 	var all sync.WaitGroup
 	for _, ask := range []struct {
@@ -72,8 +84,10 @@ func TestNothingLeavesBeforeItIsDurable(t *testing.T) {
 	} {
 		first := ask.path == "/input"
 		all.Go(func() {
-			status, _ := s.ask(ask.method, ask.path, ask.body)
-			answers <- fmt.Sprint(ask.path, " ", status)
+			body, _ := json.Marshal(ask.body)
+			answer := httptest.NewRecorder()
+			s.api.Routes().ServeHTTP(answer, httptest.NewRequest(ask.method, ask.path, bytes.NewReader(body)))
+			answers <- fmt.Sprint(ask.path, " ", answer.Code)
 		})
 		if first {
 			<-d.saving
@@ -84,7 +98,7 @@ func TestNothingLeavesBeforeItIsDurable(t *testing.T) {
 		t.Errorf("%s, before it is durable", a)
 	case packet := <-sent:
 		t.Errorf("before it is durable, another agent is sent %q", packet)
-	case <-time.After(50 * time.Millisecond):
+	case <-time.After(50 * time.Millisecond): // it ends only when all goroutines wait
 	}
 	released := make(chan struct{})
 	go func() {
