@@ -84,7 +84,7 @@ type Test[S any] struct {
 	// Properties selects some properties by name. Most other fields are for searches of agents, and most tests leave Options empty.
 	Options explorer.Options
 
-	// Effort limits the work of the test: 1 takes 15 to 30 s. The flag -caulk.effort overrides it. If the complete
+	// Effort limits the work of the test; start with 1. The flag -caulk.effort overrides it. If the complete
 	// search does not finish within it, the rest is sampled, and the test passes unless that finds a violation. Its
 	// verdict is then explorer.Incomplete. The result is the same on every machine. 0: the search must be complete.
 	Effort int

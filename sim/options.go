@@ -64,7 +64,7 @@ type Options struct {
 	// that it starts itself. With Isolate, about half of the executions also do that wherever any library locks a mutex.
 	Packages []string
 
-	// Effort is the amount of work: 1, the default, takes 15 to 30 s of one processor. The flag -caulk.effort replaces it.
+	// Effort is the amount of work, in the unit of docs/algorithms/effort.md; the default is 1. The flag -caulk.effort replaces it.
 	Effort int
 
 	// Executions, unless it is 0, is the number of executions, in place of Effort. The flag replaces it, too.

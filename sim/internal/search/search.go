@@ -60,7 +60,7 @@ type Search struct {
 	Late func(plan.Plan)
 }
 
-// WorkPerEffort takes 15 to 30 s of processor time.
+// WorkPerEffort is the work of an effort of 1, calibrated to the time in docs/algorithms/effort.md.
 const WorkPerEffort = 110_000_000
 
 // Report is what a search has done.
