@@ -48,6 +48,9 @@ jobs:
   pages:
     if: github.event_name == 'push' && github.event.repository.has_pages
     needs: check
+    concurrency: # GitHub refuses a deployment while another one runs
+      group: pages
+      cancel-in-progress: false
     runs-on: ubuntu-latest
     permissions:
       pages: write

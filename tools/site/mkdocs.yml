@@ -1,8 +1,10 @@
 # The site of the manual. The script build sets PAGES.
 site_name: caulk
+site_url: https://caulk-go.github.io/caulk/
 docs_dir: !ENV PAGES
 use_directory_urls: false # so a relative path in HTML means the same as in the repository
 hooks: [sources.py]
+extra_css: [tools/site/wide.css]
 
 # The site loads nothing from other hosts. With repo_url or a font, it would.
 extra:
@@ -57,6 +59,7 @@ nav:
       - docs/algorithms/scale.md
       - docs/algorithms/regressions.md
       - docs/algorithms/mutation.md
+      - docs/algorithms/conform.md
       - docs/algorithms/gaps.md
       - docs/algorithms/tutorial.md
       - docs/algorithms/marks.md
@@ -138,3 +141,8 @@ nav:
       - docs/figures.md
       - docs/findings.md
       - CHANGELOG.md
+  - Go API: https://pkg.go.dev/github.com/caulk-go/caulk
+  - Paths to step through: # make pages writes them
+      - Paxos loses a disk: https://caulk-go.github.io/caulk/pages/mark2.html
+      - A lock service: https://caulk-go.github.io/caulk/pages/index.html
+      - Raft commits an old entry: https://caulk-go.github.io/caulk/pages/raft-oldterm.html
