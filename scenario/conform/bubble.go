@@ -7,6 +7,7 @@ import (
 	"os"
 	"runtime/pprof"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -27,6 +28,8 @@ type bubbles struct {
 	t     *testing.T
 	limit time.Duration // of an event, in real time
 	event atomic.Int64  // the index of the present one, which the function sets
+
+	firstPanic sync.Once
 }
 
 // run returns an error if a function panics, blocks or hangs. Nothing can recover the panic of
@@ -50,7 +53,8 @@ func (b *bubbles) run(command string, f func(*testing.T)) error {
 
 func (b *bubbles) enter(f func(*testing.T), done chan<- error) {
 	var failure error
-	var hasReturned, hasLeft bool
+	var hasReturned bool // from f, which Fatal and Skip prevent
+	var hasLeft bool     // the bubble, which any failure of its test prevents
 	defer func() {
 		isDeadlock := recover() != nil
 		switch {
@@ -67,6 +71,7 @@ func (b *bubbles) enter(f func(*testing.T), done chan<- error) {
 	synctest.Test(b.t, func(t *testing.T) {
 		if p := call.Try(func() { f(t) }); p != nil {
 			failure = fmt.Errorf("it panics: %s\n%s", p.Value, p.Stack)
+			b.firstPanic.Do(func() { t.Log("a node has failed: ", failure) }) // its Cleanup can end the process
 		}
 		hasReturned = true
 	})

@@ -46,8 +46,13 @@ func (c *comparer) compare(s sequence) (followed int, d *difference) {
 	var count int // a node that hangs can still write these two
 	var diff string
 	err := c.bubbles.run(c.command(s), func(t *testing.T) {
-		count, diff = c.follow(c.subject.create(t, s.agent), s)
+		node := c.subject.create(t, s.agent)
+		c.canInterrupt = node.interrupt != nil
+		count, diff = c.follow(t, node, s)
 	})
+	if err == errNoCleanup && diff != "" { // the same mistake can have blocked a goroutine
+		err = nil
+	}
 	switch {
 	case err != nil:
 		return 0, &difference{sequence: s.upTo(int(c.bubbles.event.Load())), err: err}
@@ -59,8 +64,7 @@ func (c *comparer) compare(s sequence) (followed int, d *difference) {
 
 // follow is compare within the bubble. Alternatives can look alike at first, so it keeps all
 // states in which the node can be.
-func (c *comparer) follow(node adapter, s sequence) (followed int, diff string) {
-	c.canInterrupt = node.interrupt != nil
+func (c *comparer) follow(t *testing.T, node adapter, s sequence) (followed int, diff string) {
 	c.coverage.nodes++
 	candidates := []*state{s.steps[0].from}
 	for i, next := range s.steps {
@@ -77,7 +81,7 @@ func (c *comparer) follow(node adapter, s sequence) (followed int, diff string) 
 			return i, ""
 		}
 		matching, diff := c.match(node, sent, right)
-		if diff != "" {
+		if diff != "" || t.Failed() {
 			return i, diff
 		}
 		c.coverage.add(next, matching, len(sent))
@@ -86,6 +90,9 @@ func (c *comparer) follow(node adapter, s sequence) (followed int, diff string) 
 		}
 		candidates = nil
 		for _, r := range matching {
+			if next.taken == nil { // the node can make more writes than its agent
+				r.writes, r.isDeclined = next.writes, false
+			}
 			if !slices.Contains(candidates, r.to) {
 				candidates = append(candidates, r.to)
 			}
@@ -150,7 +157,7 @@ func (c *comparer) match(node adapter, sent []message, right []*result) (matchin
 	}
 	var diffs []string
 	for _, r := range right {
-		diffs = append(diffs, c.diffOf(r, sent, envelopes, c.completed(got, r.to.value)))
+		diffs = append(diffs, c.diffTo(r, sent, envelopes, c.completed(got, r.to.value)))
 	}
 	diff = slices.MinFunc(diffs, func(a, b string) int { return changedLines(a) - changedLines(b) })
 	if len(right) > 1 {
@@ -159,23 +166,18 @@ func (c *comparer) match(node adapter, sent []message, right []*result) (matchin
 	return nil, diff
 }
 
-// isState compares by the encoding, as a search does. But Read can only Start a countdown, whose
-// encoding is then not that of a running one.
+// isState compares by the encoding, as a search does, so no method Equal can hide a difference.
 func (c *comparer) isState(value any, s *state) bool {
-	if c.codecs.States[s.agent-1].IsEncoding(s.encoding, value) {
-		return true
-	}
-	return c.sys.HasCountdowns() && cmp.Equal(s.value, value, asPlainValues)
+	return c.codecs.States[s.agent-1].IsEncoding(s.encoding, value)
 }
 
 var asPlainValues = cmp.Options{
 	cmp.Exporter(func(reflect.Type) bool { return true }),
-	cmp.Comparer(func(a, b model.Countdown) bool { return a.Running() == b.Running() }),
 	cmpopts.EquateEmpty(),
 	cmpopts.EquateNaNs(),
 }
 
-func (c *comparer) diffOf(r *result, sent []message, envelopes []call.Envelope, state any) (text string) {
+func (c *comparer) diffTo(r *result, sent []message, envelopes []call.Envelope, state any) (text string) {
 	if !slices.Equal(envelopes, r.envelopes) {
 		text += "the messages (-model +node):\n" + diffOf(r.sent, sent)
 	}

@@ -48,7 +48,8 @@ type Interrupter[M any] interface {
 	// node gets no further event.
 	//
 	// The node must restart as its agent does from the disk before the step, after the step, or
-	// after one of the agent's Writes. Only after the step may it have sent the step's messages.
+	// after one of the agent's Writes. Only after the step may it have sent the step's messages,
+	// and then all or none. Further events follow only a crash that leaves one of these Writes.
 	Interrupt(move model.Move, writes int) (sent []model.Message[M], hasCrashed bool)
 }
 
@@ -61,8 +62,8 @@ type Options struct {
 	// -caulk.seed chooses other runs.
 	Effort int
 
-	// WantDifference makes the test pass only if it finds a difference whose report contains this
-	// text, with any amount of space between its words. It is for a known bug.
+	// WantDifference makes the test pass only if the first line or the diff of its first difference
+	// contains this text, with any spacing. It is for a known bug; nothing is compared after that.
 	WantDifference string
 }
 

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/direct"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
@@ -18,10 +18,12 @@ import (
 // coverage is what nodes have done right so far.
 type coverage struct {
 	nodes, events int
-	compared      []*transition // without the beginnings
-	messages      int           // that nodes have sent
-	diverged      int           // sequences in which the node has taken another alternative
-	isGrowing     bool          // the last walks still had new transitions
+	compared      []*transition   // without the beginnings
+	messages      int             // that nodes have sent
+	diverged      int             // sequences in which the node has taken another alternative
+	ofOthers      map[string]bool // the kinds of messages that other agents have received in walks
+	isCut         bool            // a walk that did not go in circles has met the limit of its length
+	isGrowing     bool            // the last walks still had new transitions
 }
 
 func (c *coverage) add(s step, matching []*result, sent int) {
@@ -50,7 +52,7 @@ func (c *checker) verdict() ([]string, error) {
 	}
 	count := func(n int, noun string) string { return printable.Plural(int64(n), noun) }
 	lines := []string{fmt.Sprintf("no difference in %s of %s (%s in %s), which is no proof", count(len(c.coverage.compared), "local transition"),
-		count(len(c.agents), "agent"), count(c.coverage.events, "event"), count(c.coverage.nodes, "sequence"))}
+		count(len(c.sys.Agents)-len(c.otherAgents()), "agent"), count(c.coverage.events, "event"), count(c.coverage.nodes, "sequence"))}
 	add := func(title string, items []string) {
 		if len(items) > 0 {
 			lines = append(lines, printable.Line(title+": "+strings.Join(items, ", ")))
@@ -64,9 +66,14 @@ func (c *checker) verdict() ([]string, error) {
 	add("never tried", c.untried(tried))
 	add("never set by Read", unset)
 	add("not always set by Read", c.fieldNames(func(f *field) bool { return f.wasSet && f.wasLeft }))
-	add("other agents", c.otherAgents())
+	add("agents not tested", c.otherAgents())
+	add("only they received", slices.DeleteFunc(slices.Sorted(maps.Keys(c.coverage.ofOthers)), func(kind string) bool { return tried[kind] }))
+	add("no adapter can check", c.limits())
 	if c.coverage.diverged > 0 {
-		lines = append(lines, count(c.coverage.diverged, "sequence")+" ended early, where the node took another right alternative than the run")
+		lines = append(lines, count(c.coverage.diverged, "sequence")+" ended early, where the node has, or may have, taken another right alternative than the run")
+	}
+	if c.coverage.isCut {
+		lines = append(lines, fmt.Sprintf("no run has more than %d moves: to reach what comes later, lower the model's counts", direct.Longest))
 	}
 	if c.coverage.isGrowing {
 		lines = append(lines, "the last runs still had new transitions: for more, raise Options.Effort")
@@ -97,8 +104,8 @@ func (c *checker) untried(tried map[string]bool) (kinds []string) {
 	}
 	of := func(k model.MoveKind) string { return kindOf(event{Move: model.Move{Kind: k}}) }
 	for _, body := range c.sys.Bodies {
-		isTried := slices.ContainsFunc(c.coverage.compared, func(t *transition) bool { return reflect.TypeOf(t.Body) == reflect.TypeOf(body) })
-		add(!isTried, model.MessageKind(body))
+		kind := model.MessageKind(body)
+		add(kind != "" && !c.coverage.ofOthers[kind], kind)
 	}
 	for _, id := range c.agents {
 		agent := c.sys.Node(id)
@@ -111,12 +118,22 @@ func (c *checker) untried(tried map[string]bool) (kinds []string) {
 		add(agent.Persists() && c.canInterrupt, tornKind)
 		add(agent.Persists() && !c.canInterrupt, tornKind+" (the adapter is no Interrupter)")
 		add(agent.Buffers(), of(model.PowerFailure))
-		add(agent.Buffers() && agent.CanInterrupt(), "a power failure between writes (no adapter has that event)")
-		add(len(agent.Actions()) > 0, "an action where the agent disables it")
-		add(agent.CanRefuse(), "a message that the agent does not accept")
-		add(len(model.Countdowns(agent)) > 0, "how long a countdown runs (the adapter fires it)")
 	}
 	return kinds
+}
+
+// limits returns what the agents have, and no event stands for.
+func (c *checker) limits() (texts []string) {
+	add := func(text string, has func(model.Node) bool) {
+		if slices.ContainsFunc(c.agents, func(id model.ID) bool { return has(c.sys.Node(id)) }) {
+			texts = append(texts, text)
+		}
+	}
+	add("an action where the agent disables it", func(n model.Node) bool { return len(n.Actions()) > 0 })
+	add("a message that the agent does not accept", model.Node.CanRefuse)
+	add("how long a countdown runs", func(n model.Node) bool { return len(model.Countdowns(n)) > 0 })
+	add("a power failure between writes", func(n model.Node) bool { return n.Buffers() && n.CanInterrupt() })
+	return texts
 }
 
 func (c *checker) fieldNames(selects func(*field) bool) (names []string) {
@@ -130,7 +147,7 @@ func (c *checker) fieldNames(selects func(*field) bool) (names []string) {
 
 func (c *checker) otherAgents() (names []string) {
 	for _, id := range c.sys.Population() {
-		if !slices.Contains(c.agents, id) {
+		if !slices.ContainsFunc(c.coverage.compared, func(t *transition) bool { return t.To == id }) {
 			names = append(names, c.sys.NameOf(id))
 		}
 	}

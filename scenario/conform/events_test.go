@@ -2,6 +2,7 @@ package conform
 
 import (
 	"errors"
+	"maps"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -128,6 +129,10 @@ func TestEachKindOfEvent(t *testing.T) {
 		{"lease", asItIs, `- Lease: s"running", + Lease: s"stopped"`},
 		{"expiry", asItIs, `2. takes the action "expire" the state before`},
 		{"notice", func(sys *model.System) { sys.Budgets[model.Disconnects] = 1 }, "differs from the model when it loses its connection to agent 2"},
+		{"writes", func(sys *model.System) {
+			restarts(sys)
+			sys.Budgets[model.Disconnects] = 1
+		}, "crashes after 1 write"},
 		{"wipe", func(sys *model.System) { sys.Wipe, sys.Budgets[model.Wipes] = model.IDs(1), 1 }, "1. is wiped"},
 		{"restart", restarts, "+ Copy: 0"},
 		{"restart", slow, "+ Copy: 0"},
@@ -190,7 +195,8 @@ func TestAPassNamesItsGaps(t *testing.T) {
 	})
 	wantIn(t, resultOf(t, banking(""), some, little), "no difference in 5 local transitions of 1 agent", "which is no proof",
 		"never tried: a connection notice, a wipe, a restart, a crash between writes (the adapter is no Interrupter)",
-		"never set by Read: Copy, Breaks, Seen not always set by Read: Lease other agents: agent 2")
+		"never set by Read: Copy, Breaks, Seen not always set by Read: Lease agents not tested: agent 2",
+		"no adapter can check: an action where the agent disables it, how long a countdown runs")
 }
 
 func TestReadCannotEchoTheModel(t *testing.T) {
@@ -308,4 +314,48 @@ func TestARoleSelectsAgents(t *testing.T) {
 	if !slices.Equal(ids, []model.ID{2}) {
 		t.Errorf("the agents are %v, %v", ids, err)
 	}
+}
+
+func TestReadMayOnlyAddToAMap(t *testing.T) {
+	forgets := readingOnly("", func(to *account, from account) {
+		if from.Balance < 2 {
+			maps.Copy(to.Seen, from.Seen)
+		}
+	})
+	wantIn(t, resultOf(t, banking(""), forgets, little), "differs from the model when it receives 2")
+}
+
+func TestEventsFollowACrashAtAnotherNumberOfWrites(t *testing.T) {
+	sys := banking("")
+	restarts(&sys)
+	sys.Network = model.Bag
+	node := changed(bankWith(""), func(a *adapter) {
+		inner, isTorn := *a, false
+		a.interrupt = func(m model.Move, writes int) ([]message, bool) {
+			isTorn = writes == 2
+			return inner.interrupt(m, max(0, writes-1))
+		}
+		a.do = func(m model.Move) []message {
+			if isTorn {
+				return nil
+			}
+			return inner.do(m)
+		}
+	})
+	wantIn(t, resultOf(t, sys, node, 1), "crashes after 2 writes, and restarts 2. receives")
+}
+
+func TestAnIgnoredMessageCanTearTheDisk(t *testing.T) {
+	sys := paying(model.Of(bank{}), 2, 1)
+	restarts(&sys)
+	node := changed(bankWith(""), func(a *adapter) {
+		a.interrupt = func(m model.Move, _ int) ([]message, bool) { return a.do(model.Move{Kind: model.Wipe}), m.Body == 1 }
+	})
+	wantIn(t, resultOf(t, sys, node, little), "receives 1 from agent 2, crashes after 0 writes")
+}
+
+func TestTheLengthOfRunsIsNamed(t *testing.T) {
+	agent := summing(func(int) int { return 1 })
+	sys := paying(model.Of(agent), slices.Repeat([]int{1}, 210)...)
+	wantIn(t, resultOf(t, sys, subjectOf(agent.create), little), "no run has more than 200 moves")
 }

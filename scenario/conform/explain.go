@@ -16,6 +16,7 @@ import (
 type finding struct {
 	headline string
 	details  string // whole lines
+	diff     string // the part of these about the last step
 	story    *story.Story
 	command  string // runs only the sequence; empty for a violation
 }
@@ -55,7 +56,7 @@ func (c *checker) differenceLike(d *difference, r run) *difference {
 	}
 	s := c.partOf(r, d.agent)
 	s = s.upTo(len(s.steps) - 1)
-	if d.isTorn() && s.last().canTear() && c.canRestartAfter(s) {
+	if d.endsInProbe() && s.last().canTear() && c.canRestartAfter(s) {
 		return c.tear(s)
 	}
 	_, other := c.compare(s)
@@ -91,10 +92,11 @@ func (c *checker) findingOf(d *difference, p path) *finding {
 	if len(d.steps) > 1 {
 		f.details += "the state before that: " + canonical.BriefText(d.last().from.value) + "\n"
 	}
-	f.details += d.diff
+	f.diff = d.diff
 	if d.err != nil {
-		f.details += strings.TrimSpace(d.err.Error()) + "\n"
+		f.diff = strings.TrimSpace(d.err.Error()) + "\n"
 	}
+	f.details += f.diff
 	return f
 }
 

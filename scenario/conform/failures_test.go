@@ -114,7 +114,7 @@ func TestArtifacts(t *testing.T) {
 }
 
 func FuzzWord(f *testing.F) {
-	for _, text := range []string{"1.0.0.m", "1.0.1.m", "2.0.0.m", "1.9.0.m", "1.0.0.mAAAAA", "-1"} {
+	for _, text := range []string{"1.0.m", "1.0.m.1", "2.0.m", "1.9.m", "1.0.mAAAAA", "-1"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/values/clone"
+	"github.com/caulk-go/caulk/model"
 )
 
 // If Read got the expected state, a field that it sets only sometimes, or a map to which it only
@@ -19,13 +20,15 @@ type field struct {
 	in   func(state reflect.Value) reflect.Value // settable, also if it is unexported
 
 	wasSet, wasLeft bool // by some call of Read
+	isAddedTo       bool // Read has added to it without clearing it, so to leave it alone means "empty"
 }
 
 // reader reads the states of one type.
 type reader struct {
-	stateType reflect.Type
-	fields    []*field
-	cloner    *clone.Cloner
+	stateType  reflect.Type
+	fields     []*field
+	countdowns []*field // some of these
+	cloner     *clone.Cloner
 }
 
 func newReader(state reflect.Type) *reader {
@@ -51,7 +54,11 @@ func (r *reader) addFields(name string, t reflect.Type, in func(reflect.Value) r
 			r.addFields(fmt.Sprintf("%s[%d]", name, i), t.Elem(), func(v reflect.Value) reflect.Value { return in(v).Index(i) })
 		}
 	default:
-		r.fields = append(r.fields, &field{name: strings.TrimPrefix(name, "."), in: in})
+		f := &field{name: strings.TrimPrefix(name, "."), in: in}
+		r.fields = append(r.fields, f)
+		if t == reflect.TypeFor[model.Countdown]() {
+			r.countdowns = append(r.countdowns, f)
+		}
 	}
 }
 
@@ -75,8 +82,11 @@ func (r *reader) read(node adapter, right []*result) reading {
 	got := reading{state: zeros}
 	for _, f := range r.fields {
 		isZero := isEmpty(f.in(zeros))
+		if !isZero && isCollection(f.in(zeros)) && f.in(others).Len() > f.in(zeros).Len() {
+			f.isAddedTo = true
+		}
 		switch {
-		case isZero && !isEmpty(f.in(others)):
+		case isZero && !isEmpty(f.in(others)) && !f.isAddedTo:
 			f.wasLeft = true
 			got.unset = append(got.unset, f)
 		case !isZero || f.in(zeros).Kind() != reflect.Interface: // that can have been nil in both
@@ -92,6 +102,12 @@ func (r *reader) completed(got reading, expected any) any {
 	for _, f := range got.unset {
 		f.in(got.state).Set(f.in(from))
 	}
+	for _, f := range r.countdowns { // Start leaves a mark that no stored state has
+		own, other := f.in(got.state), f.in(from)
+		if !own.IsZero() && !other.IsZero() {
+			own.Set(other)
+		}
+	}
 	return got.state.Interface()
 }
 
@@ -104,8 +120,10 @@ func (r *reader) variable(state any) reflect.Value {
 	return v
 }
 
+func isCollection(v reflect.Value) bool { return v.Kind() == reflect.Slice || v.Kind() == reflect.Map }
+
 func isEmpty(v reflect.Value) bool {
-	if v.Kind() == reflect.Slice || v.Kind() == reflect.Map {
+	if isCollection(v) {
 		return v.Len() == 0
 	}
 	return v.IsZero()

@@ -26,7 +26,7 @@ type step struct {
 	*transition
 	taken  *result // by the run; nil if the run has the whole step, where the node crashes in it
 	writes int     // of the node before its crash, if the event is torn
-	moves  int     // of the run, up to and including this one
+	end    int     // the moves of the run, up to and including this one
 }
 
 func (s sequence) last() step { return s.steps[len(s.steps)-1] }
@@ -34,7 +34,7 @@ func (s sequence) last() step { return s.steps[len(s.steps)-1] }
 // upTo returns the sequence that ends with the step at an index.
 func (s sequence) upTo(i int) sequence {
 	s.steps = slices.Clip(s.steps[:i+1])
-	s.moves = s.moves[:s.last().moves]
+	s.moves = s.moves[:s.last().end]
 	return s
 }
 
@@ -60,7 +60,7 @@ func (t *table) partOf(r run, id model.ID) sequence {
 		if !isPossible {
 			break
 		}
-		next.moves = i + 1
+		next.end = i + 1
 		s.steps = append(s.steps, next)
 	}
 	s.run = r
@@ -127,5 +127,5 @@ func (t *table) torn(s sequence, writes int) sequence {
 	return s
 }
 
-// isTorn reports whether the sequence is a result of table.torn.
-func (s sequence) isTorn() bool { return s.last().taken == nil }
+// endsInProbe reports whether the sequence is a result of table.torn.
+func (s sequence) endsInProbe() bool { return s.last().taken == nil }

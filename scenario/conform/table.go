@@ -54,7 +54,7 @@ type transition struct {
 	results []*result
 
 	isCompared bool // a node has had one of its results
-	isTornUp   bool // a node has crashed at each of its writes
+	isProbed   bool // a node has crashed at each of its writes
 }
 
 // result is one of the alternatives of a transition.
@@ -63,7 +63,7 @@ type result struct {
 	to        *state
 	sent      []message
 	envelopes []call.Envelope
-	writes    int // of the agent before its crash
+	writes    int // after which a node is expected to have this result of a crash
 
 	isCompared bool // a node has had it
 	isDeclined bool // a node has taken another alternative, so walks avoid this one
@@ -139,6 +139,9 @@ func (t *table) outcomes(from *state, e event) []model.Outcome {
 		return []model.Outcome{model.Begin(&sys, from.agent)}
 	}
 	site := model.Site{Node: t.sys.Node(from.agent), Self: from.agent, Agents: len(t.sys.Agents), Copy: t.copy}
+	if site.Node.Halted(from.value) {
+		return nil
+	}
 	interruption := model.Interrupt
 	if e.Kind == model.Act {
 		isOther := func(a model.NodeAction) bool { return a.Name != e.Action }
@@ -151,13 +154,13 @@ func (t *table) outcomes(from *state, e event) []model.Outcome {
 	if !e.isTorn || len(steps) == 0 {
 		return steps
 	}
-	all := model.Restart.Outcomes(site, before, m)
+	all := model.Restart.Outcomes(site, before, message{})
 	if site.Node.CanInterrupt() {
 		all = append(all, interruption.Outcomes(site, before, m)...)
 	}
 	for _, s := range steps {
 		s.Next.State = t.copy(s.Next.State)
-		silent := model.Restart.Outcomes(site, s.Next, m)[0]
+		silent := model.Restart.Outcomes(site, s.Next, message{})[0]
 		whole := silent
 		whole.Sent = slices.Concat(s.Sent, silent.Sent)
 		all = append(all, silent, whole)

@@ -108,7 +108,7 @@ func (t test) report(f *finding) error {
 	isDifference := f.command != ""
 	switch {
 	case t.WantDifference == "" || !isDifference:
-	case strings.Contains(printable.Squeeze(text), printable.Squeeze(t.WantDifference)):
+	case strings.Contains(printable.Squeeze(f.headline+" "+f.diff), printable.Squeeze(t.WantDifference)):
 		const expected = "as expected, "
 		text = expected + text
 		o = outcome.Outcome{Verdict: []string{expected + f.headline}}
@@ -117,6 +117,9 @@ func (t test) report(f *finding) error {
 	}
 	if isDifference {
 		text += "to run only this sequence (add -artifacts for a diagram of the whole run):\n" + f.command
+	}
+	if testcall.Flag(testcall.KeepFlag) == "true" {
+		text += "\nnothing is kept: the same seed finds this again"
 	}
 	return t.record(o, text, f)
 }

@@ -1,7 +1,6 @@
 package conform
 
 import (
-	"math/bits"
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/direct"
@@ -48,6 +47,7 @@ type part struct {
 // sample returns the first finding, or nil.
 func (c *checker) sample(seed uint64) (f *finding, err error) {
 	s := &sampler{checker: c, pairs: map[[2]*transition]bool{}}
+	c.coverage.ofOthers = map[string]bool{}
 	err = call.Watched(call.DefaultLimit, func(watch *call.Watch) (err error) {
 		s.walker, err = direct.New(c.sys, c.sys.AllProperties(), seed, watch)
 		if err != nil {
@@ -61,7 +61,7 @@ func (c *checker) sample(seed uint64) (f *finding, err error) {
 		}
 		return err
 	})
-	c.coverage.isGrowing = s.lastGrowth > s.work*9/10
+	c.coverage.isGrowing = s.lastGrowth > s.work*9/10 || s.tornEvents >= s.scaled(mostEvents)/2
 	return f, err
 }
 
@@ -88,13 +88,22 @@ func (s *sampler) walk() {
 		}
 	}
 	s.catchUp()
+	if len(w.Moves) >= direct.Longest && s.repeats == 0 {
+		s.coverage.isCut = true
+	}
 	s.work += w.Usage.Calls + 1
 	w.Usage = direct.Usage{}
 }
 
 // goesInCircles reports whether the walk should end. On a set, it could repeat itself for ever. But
 // a peer can also count its retries, so a few walks may repeat much more.
-func (s *sampler) goesInCircles() bool { return s.repeats > 4<<(bits.TrailingZeros(uint(s.walks))/2) }
+func (s *sampler) goesInCircles() bool {
+	most := 4
+	for n := s.walks; n%4 == 0; n /= 4 { // a quarter of them get twice as much, and so on
+		most *= 2
+	}
+	return s.repeats > most
+}
 
 func (s *sampler) catchUp() {
 	for _, m := range s.walker.Moves[s.known:] {
@@ -105,11 +114,14 @@ func (s *sampler) catchUp() {
 
 func (s *sampler) add(m model.Move) {
 	s.run.moves = append(s.run.moves, m)
+	if m.Kind == model.Deliver && s.parts[m.To] == nil {
+		s.coverage.ofOthers[model.MessageKind(m.Body)] = true
+	}
 	p, next, isPossible := s.preview(m)
 	switch {
 	case p == nil:
 	case isPossible:
-		next.moves = len(s.run.moves)
+		next.end = len(s.run.moves)
 		p.steps = append(p.steps, next)
 		s.repeats++
 		if !s.made[next.taken] {
@@ -184,7 +196,7 @@ func (s *sampler) tryPart(part sequence) *difference {
 		end--
 	}
 	if end == 0 && part.steps[0].isCompared {
-		return s.tearUp(part)
+		return s.probeWrites(part)
 	}
 	s.lastNews = s.work
 	before := len(s.coverage.compared)
@@ -201,7 +213,7 @@ func (s *sampler) tryPart(part sequence) *difference {
 	for i := 1; i < followed; i++ {
 		s.pairs[[2]*transition{part.steps[i-1].transition, part.steps[i].transition}] = true
 	}
-	return s.tearUp(part.upTo(followed - 1))
+	return s.probeWrites(part.upTo(followed - 1))
 }
 
 // decline lets later walks avoid the last alternative in some steps that a node has not followed.
@@ -221,17 +233,21 @@ func (s *sampler) decline(steps []step) {
 	}
 }
 
-// tearUp lets nodes crash at each write of the steps for which that has not been done.
-func (s *sampler) tearUp(part sequence) *difference {
+// probeWrites lets nodes crash at each write of the steps for which that has not been done.
+func (s *sampler) probeWrites(part sequence) *difference {
 	if !s.canInterrupt || !slices.Contains(s.sys.Restart, part.agent) {
 		return nil
 	}
 	for i, at := range part.steps {
-		isDue := at.canTear() && !at.isTornUp && at.taken.to != at.from
-		if !isDue || s.tornEvents >= s.scaled(mostEvents) || !s.canRestartAfter(part.upTo(i)) {
+		limit := s.scaled(mostEvents)
+		if at.taken.to == at.from { // there are many such steps, and few of them write
+			limit /= 2
+		}
+		isDue := at.canTear() && !at.isProbed && s.tornEvents < limit
+		if !isDue || !s.canRestartAfter(part.upTo(i)) {
 			continue
 		}
-		at.isTornUp = true
+		at.isProbed = true
 		before := s.coverage.events
 		if d := s.tear(part.upTo(i)); d != nil {
 			return d

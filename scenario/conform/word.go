@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/values/canonical"
@@ -17,19 +18,29 @@ import (
 // word names a sequence on a command line. It depends on neither the seed nor the node.
 type word struct {
 	agent, start uint32
-	crashAt      uint32 // the write in place of which the node crashes in its last step, from 1; or 0
 	moves        string // their digests
+	writes       []int  // of each step in which the node crashes
 }
 
-const (
-	wordFormat   = "%d.%d.%d.m%s"
-	digestLength = 5
-)
+const digestLength = 5
 
-func (w word) String() string { return fmt.Sprintf(wordFormat, w.agent, w.start, w.crashAt, w.moves) }
+func (w word) String() string {
+	text := fmt.Sprintf("%d.%d.m%s", w.agent, w.start, w.moves)
+	for _, n := range w.writes {
+		text += fmt.Sprint(".", n)
+	}
+	return text
+}
 
 func parseWord(text string) (w word, ok bool) {
-	_, _ = fmt.Sscanf(text, wordFormat, &w.agent, &w.start, &w.crashAt, &w.moves) // there can be no moves
+	var rest string
+	_, _ = fmt.Sscanf(text, "%d.%d.m%s", &w.agent, &w.start, &rest) // the last line finds any mistake
+	parts := strings.Split(rest, ".")
+	w.moves = parts[0]
+	for _, part := range parts[1:] {
+		n, _ := strconv.ParseUint(part, 10, 16)
+		w.writes = append(w.writes, int(n))
+	}
 	return w, w.String() == text && len(w.moves)%digestLength == 0
 }
 
@@ -39,8 +50,10 @@ func wordOf(s sequence) word {
 		moves.WriteString(digestOf(m))
 	}
 	w := word{agent: uint32(s.agent), start: uint32(s.start), moves: moves.String()}
-	if s.isTorn() {
-		w.crashAt = uint32(s.last().writes + 1)
+	for _, at := range s.steps {
+		if at.isTorn {
+			w.writes = append(w.writes, at.writes)
+		}
 	}
 	return w
 }
@@ -72,11 +85,16 @@ func (c *checker) sequenceOf(w word) (sequence, error) {
 		p.add(choices[i])
 	}
 	s := c.partOf(p.run, model.ID(w.agent))
+	for i, at := range s.steps {
+		if at.isTorn && len(w.writes) > 0 {
+			s.steps[i].writes, w.writes = w.writes[0], w.writes[1:]
+		}
+	}
 	switch {
-	case w.crashAt == 0:
+	case len(w.writes) == 0:
 		return s, nil
 	case s.last().canTear() && slices.Contains(c.sys.Restart, s.agent):
-		return c.torn(s, int(w.crashAt-1)), nil
+		return c.torn(s, w.writes[0]), nil
 	}
 	return sequence{}, errOtherModel
 }

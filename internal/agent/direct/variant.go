@@ -37,9 +37,9 @@ func (w *Walker) drawPace() pace { return oneOf(w, slowest, 8, 64, usual) }
 
 func (w *Walker) drawVariant() {
 	v := &w.variant
-	v.faultsOneIn = oneOf(w, 8, 30, longest)
-	v.lateOneIn = oneOf(w, 4, 12, longest)
-	v.phasesOneIn = oneOf(w, 6, 20, longest)
+	v.faultsOneIn = oneOf(w, 8, 30, Longest)
+	v.lateOneIn = oneOf(w, 4, 12, Longest)
+	v.phasesOneIn = oneOf(w, 6, 20, Longest)
 	v.ofRepeats = oneOf(w, slowest, 8)
 	v.eagerness = oneOf(w, 8, 64, usual)
 	v.isEven = oneOf(w, false, true)
