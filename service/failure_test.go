@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -67,6 +68,29 @@ func TestOutageEnds(t *testing.T) {
 			return err
 		}, model.AtEnd("it is added", func(v model.View) error { return l.commitsAre(max(l.In(v).Commits, 1))(v) }))
 		service.Check(t, test)
+	}
+}
+
+// The outage ends by its limit of calls, or because a call gets through.
+func TestStoryShowsTheEndOfAnOutage(t *testing.T) {
+	want := regexp.MustCompile(`(?m)^ 1 .*server is down.*\n 2 .*\n 3 .*  the outage of step 1 is over\n 4 `)
+	for _, limit := range []int{2, 3} {
+		l := newLedger()
+		test := l.test(service.Faults{Timeouts: 1}, func(ctx context.Context) error {
+			first := l.add(ctx)
+			second := l.add(ctx)
+			third := l.add(ctx)
+			if first != nil && second != nil && third == nil {
+				return service.Reject("the third try gets through")
+			}
+			return nil
+		})
+		test.Bounds.RareFaults = true
+		test.Assume.OutageCalls = limit
+		_, story := service.Explore(t, test)
+		if !want.MatchString(story) || strings.Count(story, "is over") != 1 {
+			t.Errorf("with up to %d calls, the outage does not end once, in step 3:\n%s", limit, story)
+		}
 	}
 }
 

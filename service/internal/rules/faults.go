@@ -262,7 +262,8 @@ type Outage struct {
 	Calls        int // that have failed in it
 }
 
-func (o Outage) reaches(c *process.Call) bool {
+// Reaches reports whether a call can fail in the outage.
+func (o Outage) Reaches(c *process.Call) bool {
 	return c.Fake == o.Fake && slices.Contains(c.Failures, o.Choice)
 }
 
@@ -343,6 +344,6 @@ func (x execution) prolongOutage(m Move) {
 // endOutages ends the outages that a call has got through.
 func (x execution) endOutages(c *process.Call) {
 	if len(x.s.Outages) > 0 {
-		x.s.Outages = slices.DeleteFunc(slices.Clone(x.s.Outages), func(o Outage) bool { return o.reaches(c) })
+		x.s.Outages = slices.DeleteFunc(slices.Clone(x.s.Outages), func(o Outage) bool { return o.Reaches(c) })
 	}
 }

@@ -57,7 +57,13 @@ func (t *Teller) addMove(s *rules.State, m rules.Move) {
 		t.add(step)
 	case rules.Land:
 		t.addLanding(step, s, s.Stray(m))
-	case rules.Effect, rules.Answer, rules.GiveUp, rules.Timeout, rules.Error:
+	case rules.Effect:
+		t.addOutageEnds(s, s.Call(m).Call)
+		t.addCall(step, s, m)
+	case rules.Error:
+		t.addCall(step, s, m)
+		t.noteOutage(s, m)
+	case rules.Answer, rules.GiveUp, rules.Timeout:
 		t.addCall(step, s, m)
 	default:
 		t.add(step)

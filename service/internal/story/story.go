@@ -44,6 +44,7 @@ type Teller struct {
 	waited    time.Duration    // the time in the last step, if it is a pause
 	effects   map[openCall]int // the index of the step with a call's effect
 	abandoned []int            // for each stray, the number of the step in which it lost its caller
+	outages   []outage         // whose ends the story has not told
 	logged    map[*history.Node]bool
 	presented map[*fake.Data]any
 
