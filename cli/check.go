@@ -16,6 +16,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/overlay"
 	"github.com/caulk-go/caulk/cli/internal/userbuild"
+	"github.com/caulk-go/caulk/internal/harness/source"
 )
 
 func checkCommand() *command.Command {
@@ -95,6 +96,7 @@ type checkRun struct {
 
 // test runs go test with further environment variables, and raises the status of the call to that of go test.
 func (r checkRun) test(args []string, env ...string) error {
+	env = append(env, source.FlagsSetting(args))
 	program := "go"
 	if r.goroot != "" {
 		program = filepath.Join(r.goroot, "bin", "go")

@@ -93,11 +93,11 @@ func withSettingOf(sys model.System, maker *model.Algorithm) model.System {
 // nameOf returns the name under which the caulk command finds a test.
 func nameOf(t testing.TB) string { return source.TestPackage() + "." + t.Name() }
 
-// shell returns a line that runs the caulk command with the build tags of this test.
+// shell returns a line that runs the caulk command with the build flags of this test.
 func shell(words ...string) string {
 	line := trace.CommandLine(append([]string{"caulk"}, words...)...)
-	if tags := source.BuildTags(); tags != "" {
-		return "GOFLAGS=" + trace.CommandLine("-tags="+tags) + " " + line
+	if flags := source.GoFlags(); flags != "" {
+		return "GOFLAGS=" + trace.CommandLine(flags) + " " + line
 	}
 	return line
 }
@@ -115,10 +115,7 @@ func reproducing(t testing.TB) string { return "To reproduce it:\n    " + goTest
 
 // goTest returns a line that runs only a test.
 func goTest(t testing.TB) string {
-	words := []string{"go", "test", source.TestPackage()}
-	if tags := source.BuildTags(); tags != "" {
-		words = append(words, "-tags", tags)
-	}
+	words := append([]string{"go", "test"}, source.BuildArgs()...)
 	return trace.CommandLine(append(words, "-run", source.Pattern(t.Name()))...)
 }
 

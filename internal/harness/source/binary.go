@@ -3,7 +3,6 @@ package source
 import (
 	"regexp"
 	"runtime/debug"
-	"slices"
 	"strings"
 )
 
@@ -23,17 +22,4 @@ func Pattern(test string) string {
 		parts[i] = "^" + regexp.QuoteMeta(part) + "$"
 	}
 	return strings.Join(parts, "/")
-}
-
-// BuildTags returns the user's build tags, without the one that the caulk command adds.
-func BuildTags() string {
-	var tags []string
-	if info, ok := debug.ReadBuildInfo(); ok {
-		for _, s := range info.Settings {
-			if s.Key == "-tags" {
-				tags = strings.Split(s.Value, ",")
-			}
-		}
-	}
-	return strings.Join(slices.DeleteFunc(tags, func(tag string) bool { return tag == "caulk" }), ",")
 }

@@ -104,12 +104,9 @@ func (c Call) Pattern() string { return source.Pattern(c.Name()) }
 
 // Command returns the command that runs only the path with a word.
 func (c Call) Command(word string) string {
-	words := []string{"go", "test", source.TestPackage()}
+	words := append([]string{"go", "test"}, source.BuildArgs()...)
 	if controllable, err := bubble.Controllable(); controllable || err != nil {
 		words[0], words[1] = "caulk", "check"
-	}
-	if tags := source.BuildTags(); tags != "" {
-		words = append(words, "-tags", tags)
 	}
 	words = append(words, "-v", "-run", c.Pattern(), fmt.Sprintf("-%s=%s-%s", PathFlag, word, c.ID()))
 	if skipped := Skipped(); skipped != "" { // it can name a subtest that an execution starts

@@ -66,3 +66,11 @@ func TestKeptFilesWhoseNamesHaveChanged(t *testing.T) {
 		t.Error("an unreadable file with the name of a kept path is no error")
 	}
 }
+
+func TestCommandKeepsBuildFlags(t *testing.T) {
+	t.Setenv("CAULK_BUILD_FLAGS", "-modfile=my old.mod")
+	command := Next(t).Command("abc")
+	if !strings.Contains(command, " '-modfile=my old.mod' -v -run ") {
+		t.Errorf("the command is %s", command)
+	}
+}
