@@ -18,7 +18,8 @@ import (
 //
 // A property depends on a field if its result at the end of the walk changes when this field gets another value
 // from the path, or gets back its first value together with other fields. If the property reads the observer, it also depends
-// on the fields whose changes the observer notices.
+// on the fields whose changes the observer notices. A liveness property also depends on the flags
+// that it waits for.
 func (w *walker) explain(s *story.Story) {
 	properties := w.sys.AllProperties()
 	i := slices.IndexFunc(properties, func(p model.Property) bool { return p.Name == s.End.Property })
@@ -40,6 +41,9 @@ func (w *walker) explain(s *story.Story) {
 	w.findJoint(q)
 	if q.readsObserver {
 		w.findObserved(q)
+	}
+	if properties[i].Kind.Liveness() {
+		w.findAwaited(q)
 	}
 	for i, e := range w.effects {
 		if len(e.fields) > 0 {
@@ -239,6 +243,37 @@ func (w *walker) findObserved(q *question) {
 			q.found[f] = remembered() != remembered(c.name)
 		}
 	}
+}
+
+// findAwaited finds the flags that would satisfy the property if all agents had set them. The path
+// to the violation of a liveness property often lacks the very value that the property waits for.
+func (w *walker) findAwaited(q *question) {
+	isTried := map[reflect.Type]bool{}
+	for _, node := range w.sys.Agents {
+		state := node.StateType()
+		if isTried[state] || state.Kind() != reflect.Struct {
+			continue
+		}
+		isTried[state] = true
+		for flag := range state.Fields() {
+			if flag.Type.Kind() == reflect.Bool && q.holds(withFlag(q.end, state, flag)) {
+				q.found[field{state, flag.Name}] = true
+			}
+		}
+	}
+}
+
+// withFlag returns a view in which a flag is set in all agents with a type of state.
+func withFlag(v stepper.View, state reflect.Type, flag reflect.StructField) stepper.View {
+	from := reflect.New(state).Elem()
+	address := from.FieldByIndex(flag.Index).Addr().UnsafePointer() // the flag can be unexported
+	reflect.NewAt(flag.Type, address).Elem().SetBool(true)
+	for _, id := range v.Population() {
+		if v.StateType(id) == state {
+			v = withState(v, id, version.With(v.Local(id).State, from.Interface(), flag.Name))
+		}
+	}
+	return v
 }
 
 // variants returns the views in which one agent has a field from one of some states.

@@ -108,3 +108,14 @@ func TestFieldsThatDecideIndirectly(t *testing.T) {
 		}
 	}
 }
+
+func TestAFlagThatIsNeverSetDecides(t *testing.T) {
+	type caller struct{ Asked, Other, answered bool }
+	sys := pairOf(caller{}, "ask", func(caller) (caller, []model.Message[int], bool) { return caller{Asked: true}, nil, true })
+	sys.Properties = []model.Property{model.Eventually("answered", func(v model.View) bool {
+		return model.StateOf[caller](v, 1).answered && model.StateOf[caller](v, 2).answered
+	})}
+	if got := along(sys, stepsOf("ask 1"), "answered").Agents[0].Deciding; !slices.Equal(got, []string{"answered"}) {
+		t.Errorf("the deciding fields are %q", got)
+	}
+}
