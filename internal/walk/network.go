@@ -13,10 +13,10 @@ import (
 type network struct {
 	kind   model.Network
 	all    []story.Message
-	open   map[link]map[Sent][]*flight // those that can still arrive
-	newest map[link][]arrival          // each that was sent later than all that had arrived before it
-	cuts   []madeCut                   // those that have not healed
-	count  int                         // of all that was sent
+	open   map[link]map[identity][]*flight // those that can still arrive
+	newest map[link][]arrival              // each that was sent later than all that had arrived before it
+	cuts   []madeCut                       // those that have not healed
+	count  int                             // of all that was sent
 }
 
 // flight is a copy of a message on its way.
@@ -30,6 +30,7 @@ type flight struct {
 type sending struct {
 	step, order  int
 	firstArrival int
+	text         string
 }
 
 // arrival is the order of a message, and the step that delivers it.
@@ -45,7 +46,7 @@ type madeCut struct {
 type link struct{ from, to model.ID }
 
 func newNetwork(kind model.Network) *network {
-	return &network{kind: kind, open: map[link]map[Sent][]*flight{}, newest: map[link][]arrival{}}
+	return &network{kind: kind, open: map[link]map[identity][]*flight{}, newest: map[link][]arrival{}}
 }
 
 // send records the messages that a step adds to the network. inOrder has all that its agent sends, also those that a set has already.
@@ -55,7 +56,7 @@ func (n *network) send(added, inOrder []Sent, step int) {
 		orders[m] = append(orders[m], n.count+i)
 	}
 	next := func(m Sent) *flight {
-		f := &flight{sending: &sending{step: step, order: n.count + len(inOrder)}, index: -1}
+		f := &flight{sending: &sending{step: step, order: n.count + len(inOrder), text: m.Text}, index: -1}
 		if len(orders[m]) > 0 {
 			f.order, orders[m] = orders[m][0], orders[m][1:]
 		}
@@ -76,22 +77,22 @@ func (n *network) send(added, inOrder []Sent, step int) {
 func (n *network) add(m Sent, f *flight) {
 	on := link{m.From, m.To}
 	if n.open[on] == nil {
-		n.open[on] = map[Sent][]*flight{}
+		n.open[on] = map[identity][]*flight{}
 	}
-	n.open[on][m] = append(n.open[on][m], f)
+	n.open[on][m.identity()] = append(n.open[on][m.identity()], f)
 }
 
 // list gives a flight a new message in the story.
 func (n *network) list(m Sent, f *flight) *story.Message {
 	f.index = len(n.all)
-	n.all = append(n.all, story.Message{From: m.From, To: m.To, Kind: m.Kind, Text: m.Text, Sent: f.step})
+	n.all = append(n.all, story.Message{From: m.From, To: m.To, Kind: m.Kind, Text: f.text, Sent: f.step})
 	return &n.all[f.index]
 }
 
 // apply records what a move does with its message, in the network and in its step.
 func (n *network) apply(kind model.MoveKind, m Sent, step *story.Step, number int) {
 	on, fate := link{m.From, m.To}, kind.Fate(n.kind)
-	open := n.open[on][m]
+	open := n.open[on][m.identity()]
 	if len(open) == 0 {
 		return
 	}
@@ -120,11 +121,11 @@ func (n *network) apply(kind model.MoveKind, m Sent, step *story.Step, number in
 	}
 	switch {
 	case n.kind == model.Set && fate != model.Stays:
-		delete(n.open[on], m)
+		delete(n.open[on], m.identity())
 	case fate != model.Stays:
-		n.open[on][m] = slices.Delete(open, i, i+1)
+		n.open[on][m.identity()] = slices.Delete(open, i, i+1)
 	case !isLost: // an earlier copy that has arrived can no longer be told from this one
-		n.open[on][m] = slices.DeleteFunc(open, func(other *flight) bool { return other.hasArrived && other != f })
+		n.open[on][m.identity()] = slices.DeleteFunc(open, func(other *flight) bool { return other.hasArrived && other != f })
 	}
 }
 
@@ -195,7 +196,7 @@ func (n *network) end() []story.Message {
 
 // lose records the loss of all messages on some links.
 func (n *network) lose(step int, on func(from, to model.ID) bool) {
-	maps.DeleteFunc(n.open, func(l link, messages map[Sent][]*flight) bool {
+	maps.DeleteFunc(n.open, func(l link, messages map[identity][]*flight) bool {
 		if !on(l.from, l.to) {
 			return false
 		}

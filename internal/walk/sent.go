@@ -19,6 +19,11 @@ type Sent struct {
 	SaysMore    bool // Text has content that Label lacks
 }
 
+// identity is what equal messages on a link share. Their texts depend on their senders' versions.
+type identity struct{ label, body string }
+
+func (m Sent) identity() identity { return identity{m.Label, m.Body} }
+
 // SentIn returns the messages that an agent sends in a move; on a set, only new ones.
 func (w Words) SentIn(s *stepper.Stepper, before stepper.State, choice stepper.Choice) (list []Sent) {
 	inFlight := before.Envelopes()
@@ -50,10 +55,10 @@ func (w Words) SentOf(m model.Message[any]) (f Sent) {
 }
 
 // sentInOrder returns all that a move sends, in the order of its handler.
-func (w *walker) sentInOrder(choice stepper.Choice) (list []Sent) {
+func (w Words) sentInOrder(s *stepper.Stepper, choice stepper.Choice) (list []Sent) {
 	for _, e := range choice.Sent {
 		e.From = choice.Move.To
-		list = append(list, w.SentOf(w.stepper.Messages([]call.Envelope{e})[0]))
+		list = append(list, w.SentOf(s.Messages([]call.Envelope{e})[0]))
 	}
 	return list
 }
@@ -74,7 +79,7 @@ func (w *walker) inOrderOfStart(first []Sent) (inOrder []Sent) {
 	for _, id := range sys.Population() {
 		for _, m := range model.Begin(sys, id).Sent {
 			m.From = id
-			sent := w.SentOf(m)
+			sent := w.wordsAfter(0).SentOf(m)
 			copies, isInFlight := missing[sent]
 			if !isInFlight || (copies == 0 && sys.Network != model.Set) { // a set has one copy of all equal messages
 				return nil

@@ -154,7 +154,7 @@ func tell(words Words, o trace.Outcome, failure stepper.Failure, loopFrom *int) 
 	messages := newNetwork(sys.Network)
 	var first []Sent
 	for _, m := range o.Stepper.Network(o.Start) {
-		first = append(first, w.SentOf(m))
+		first = append(first, w.wordsAfter(0).SentOf(m))
 	}
 	messages.send(first, w.inOrderOfStart(first), 0)
 	for _, choice := range o.Made {
@@ -172,10 +172,11 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 	step, labels := w.StepOf(m), trace.StepOf(s, choice)
 	step.Label, step.State = labels.Text(), labels.State
 	if m.Kind.OfMessage() && !connection.IsSignal(m.Body) {
-		received := w.SentOf(messageOf(m))
-		messages.apply(m.Kind, received, &step, number)
+		messages.apply(m.Kind, w.SentOf(messageOf(m)), &step, number)
+		ofSender := w.wordsAfter(step.Sent)
+		received := ofSender.SentOf(messageOf(m))
 		step.Receives = received.Kind
-		step.What += w.skipped(m, at)
+		step.What = ofSender.StepOf(m).What + w.skipped(m, at)
 		if received.SaysMore {
 			step.Details = []string{"message: " + received.Text}
 		}
@@ -198,7 +199,8 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 	e.fields, e.observed = changedFields(s, start, at, choice), diff.Named(s.Memory(at), s.Memory(choice.Next), w.namer)
 	w.effects = append(w.effects, e)
 
-	added, inOrder := w.SentIn(s, at, choice), w.sentInOrder(choice)
+	words := w.wordsAfter(number)
+	added, inOrder := words.SentIn(s, at, choice), words.sentInOrder(s, choice)
 	sends, restarts := added, restarted(w.sys, at, choice)
 	if len(added) == 0 && len(e.fields) == 0 { // on a set, a move can send only what is already there
 		sends = inOrder

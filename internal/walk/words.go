@@ -18,6 +18,9 @@ type Words struct {
 	sys   *model.System
 	namer canonical.Namer
 	usage usage // nil if it is unknown
+
+	// senderState returns the state in which an agent has sent its messages. It can be nil.
+	senderState func(model.ID) any
 }
 
 // WordsOf returns words that know no path, and so show all fields of a message.
@@ -29,6 +32,29 @@ func WordsOfPath(sys *model.System, o trace.Outcome) Words {
 	w := WordsOf(sys)
 	w.usage = usageOf(o)
 	return w
+}
+
+// wordsAfter returns the words for the messages that a step has sent.
+func (w *walker) wordsAfter(step int) Words {
+	at := w.end
+	if step < len(w.effects) {
+		at = w.effects[step].before
+	}
+	words := w.Words
+	words.senderState = func(id model.ID) any { return w.stepper.Local(at, id).State }
+	return words
+}
+
+// bodyOf returns the body of a message in the type of its sender. In a rolling upgrade, the network
+// can have it in the newer type, with fields that the sender does not know.
+func (w Words) bodyOf(m model.Message[any]) any {
+	body := m.Body
+	if w.senderState != nil && w.sys.Has(m.From) == nil {
+		if sender, hasVersions := w.sys.Node(m.From).Versions().(version.Agent); hasVersions {
+			body = sender.AsSent(w.senderState(m.From), body)
+		}
+	}
+	return version.Own(body)
 }
 
 func kindOf(body any) string {
@@ -46,6 +72,7 @@ func (w Words) textOf(m model.Message[any]) (text string) {
 			text = canonical.Format(body)
 		}
 	}()
+	body = w.bodyOf(m)
 	text = model.MessageLabel(body)
 	kind := model.MessageKind(body)
 	if _, detailed := body.(model.Detailer); detailed || text != kind {

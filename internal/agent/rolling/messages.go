@@ -71,6 +71,18 @@ func (n *node) Skips(state, body any) []string {
 	return n.r.skipped(body)
 }
 
+// AsSent implements version.Agent. It is the inverse of inFlight.
+func (n *node) AsSent(state, body any) any {
+	if n.IsStandIn() || !version.IsOld(state) || version.IsWrapped(body) {
+		return body
+	}
+	older, misfit := n.r.convert(body)
+	if misfit != nil {
+		return body
+	}
+	return older
+}
+
 // misfit returns why the version that has not sent a message in flight cannot take all of it, or nil.
 func (r *rollout) misfit(body any) error {
 	_, err := r.convert(body)

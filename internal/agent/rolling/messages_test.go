@@ -117,3 +117,23 @@ func TestAnOldMessageKeepsItsSenderAmongOldAgents(t *testing.T) {
 	sys := rolling(t, sending(counter1{}, peer), sending(faceless{}, itself), scenario.Rollout{})
 	expect(t, sys, "holds")
 }
+
+func TestAnOlderMessageShowsOnlyItsOwnFields(t *testing.T) {
+	older := paying(plain{7}, func(p plain) int { return p.N })
+	newer := paying(hinted{7, 1}, func(p hinted) int { return p.N + 1 - p.Fee })
+	sys := rolling(t, older, newer, scenario.Rollout{})
+	r := expect(t, sys, "violated: it gets 7")
+	told := walk.Along(&sys, nil, trace.Path{Steps: r.Violation.Path}, "")
+	if what := told.Step(len(told.Steps)).What; what != "plain N 7" {
+		t.Errorf("the last step is %q", what)
+	}
+	for _, m := range told.Messages {
+		want := "hinted N 7 Fee 1"
+		if m.Sent == 0 {
+			want = "plain N 7"
+		}
+		if m.Text != want {
+			t.Errorf("step %d sends %q, want %q", m.Sent, m.Text, want)
+		}
+	}
+}

@@ -17,6 +17,9 @@ type Agent interface {
 	// Skips returns the optional fields that the agent, in a state, does not get of a node's message.
 	Skips(state, body any) []string
 
+	// AsSent returns a message in flight in the type in which the agent, in a state, has sent it.
+	AsSent(state, body any) any
+
 	// OfCall returns the remark about a message that this stand-in sends.
 	OfCall(body any) Remark
 
