@@ -155,7 +155,15 @@ func (l *layout) reserveLabels(c *Chart) {
 
 // wrap returns the lines of a label, and of remarks that are not left out however long the label is.
 func (c *Chart) wrap(label string, remarks ...string) []string {
-	label = printable.ShortenClauses(label, mostLines*c.labelWidth())
+	fits := func(text string) bool {
+		return len(printable.Pack([]string{text}, c.labelWidth(), mostLines+2)) <= mostLines+1
+	}
+	if c.moves != nil { // other labels have no fields
+		label = story.DropZeros(label, fits)
+	}
+	if !fits(label) { // otherwise a cut would hardly save a line
+		label = printable.ShortenClauses(label, mostLines*c.labelWidth())
+	}
 	lines := printable.Pack([]string{label}, c.labelWidth(), mostLines+2) // with room for the ends of its lines
 	return printable.Pack(append(lines, remarks...), c.labelWidth(), 3*mostLines)
 }

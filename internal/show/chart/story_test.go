@@ -134,3 +134,11 @@ func TestLongNotesFitOnAScreen(t *testing.T) {
 		t.Errorf("the chart is %d pixels wide, and says %s", c.layout().width, words)
 	}
 }
+
+func TestAnArrowDropsZerosBeforeAValue(t *testing.T) {
+	s := lostWrite("")
+	s.Messages[0].Text = "Copy" + strings.Repeat(` Entry.Client ""`, 20) + " Members [last]"
+	if svg := Of(s).SVG(); !strings.Contains(svg, "[last]") {
+		t.Errorf("the value is cut:\n%s", svg)
+	}
+}

@@ -1,0 +1,41 @@
+package story
+
+import (
+	"regexp"
+	"slices"
+	"unicode/utf8"
+
+	"github.com/caulk-go/caulk/internal/printable"
+)
+
+// zeroField matches a field of a message whose value is zero or empty. It also matches each quoted
+// string, so that nothing within one is taken for a field.
+var zeroField = regexp.MustCompile(`"(?:[^"\\]|\\.)*"| [\pL_][\pL\pN_.]* (?:0|""|\[\]|\{\}|false|nil)`)
+
+// DropZeros leaves out the zero fields of a message's text, the last one first, until the text
+// fits. It then ends with "…".
+func DropZeros(text string, fits func(string) bool) string {
+	if fits(text) {
+		return text
+	}
+	short := text
+	for _, at := range slices.Backward(zeroField.FindAllStringIndex(text, -1)) {
+		from, to := at[0], at[1]
+		isWholeValue := to == len(text) || text[to] == ' '
+		if text[from] == '"' || !isWholeValue {
+			continue
+		}
+		text = text[:from] + text[to:]
+		short = text + " …"
+		if fits(short) {
+			break
+		}
+	}
+	return short
+}
+
+// ShortenMessage limits the characters of a message's text. It drops zeros before it cuts a value.
+func ShortenMessage(text string, limit int) string {
+	fits := func(text string) bool { return utf8.RuneCountInString(text) <= limit }
+	return printable.Shorten(DropZeros(text, fits), limit)
+}

@@ -1,0 +1,23 @@
+package story_test
+
+import (
+	"testing"
+	"unicode/utf8"
+
+	"github.com/caulk-go/caulk/internal/show/story"
+)
+
+func TestZerosAreDroppedBeforeAValueIsCut(t *testing.T) {
+	const text = `Put Index 0 Job.Name "" Rate 0.5 Note "a \" b 0 c" Peers []`
+	for _, want := range []string{
+		text,
+		`Put Index 0 Job.Name "" Rate 0.5 Note "a \" b 0 c" …`,
+		`Put Index 0 Rate 0.5 Note "a \" b 0 c" …`,
+		`Put Rate 0.5 Note "a \" b 0 c" …`,
+		`Put Rate 0.5 Note "…" b 0 c" …`,
+	} {
+		if got := story.ShortenMessage(text, utf8.RuneCountInString(want)); got != want {
+			t.Errorf("the text is %s, want %s", got, want)
+		}
+	}
+}
