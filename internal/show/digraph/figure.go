@@ -15,7 +15,10 @@ import (
 // lineWidth is the maximum number of characters in a line of the roles.
 const lineWidth = 48
 
-var arrowColours = [...]string{figure.Plain: "black", figure.Fault: "darkorange3", figure.Marked: "dodgerblue3", figure.Wrong: "firebrick"}
+var arrowColours = [...]string{
+	figure.Plain: "black", figure.Fault: "darkorange3", figure.Marked: "dodgerblue3",
+	figure.Wrong: "firebrick", figure.Fixed: "green4",
+}
 
 // look is what differs between the DOT of a path and that of the roles.
 type look interface {
@@ -67,7 +70,7 @@ func sourceOf(f *figure.Figure, look look) []byte {
 		}
 		colour := arrowColours[arrow.Style]
 		maps.Copy(a, attributes{"label": `"` + label + `"`, "color": colour, "fontcolor": colour})
-		if arrow.Style == figure.Marked || arrow.Style == figure.Wrong {
+		if arrow.Style == figure.Marked || arrow.Style == figure.Wrong || arrow.Style == figure.Fixed {
 			a["penwidth"] = "2"
 		}
 		a.set(s.Edge(nodes[arrow.From], nodes[arrow.To]).AttributesMap)

@@ -103,12 +103,15 @@ func (t *table) width() int {
 // isLong reports whether the path fits on a page only with one line for each state and each move.
 func (t *table) isLong() bool { return len(t.Boxes) > 12 }
 
-// text returns the lines of a cell. The last box shows the violation, so it has more room.
+// text returns the lines of a cell. The last box shows the violation, so it has more room. So has
+// a cell that has changed, because the new part of a list is at its end.
 func (t *table) text(box, cell int) []string {
 	most := 2
 	switch {
 	case box == len(t.Boxes)-1:
 		most = 6
+	case t.Boxes[box].Cells[cell].IsChanged:
+		most = 3
 	case t.isLong() && t.limit >= figure.CellWidth:
 		most = 1
 	}
@@ -196,7 +199,12 @@ func (t *table) cell(box, n int, isShaded bool) string {
 func (t *table) arrow(a figure.Arrow) ([]string, attributes) {
 	const most = 3 // lines of effects
 	if a.IsBack {
-		end := func(box int) string { return quote(fmt.Sprintf("c%d:e", len(t.Boxes[box].Cells)-1)) }
+		end := func(box int) string {
+			if len(t.Boxes[box].Cells) == 0 {
+				return quote("t:w") // the words of the moves are on the other side
+			}
+			return quote(fmt.Sprintf("c%d:e", len(t.Boxes[box].Cells)-1))
+		}
 		return nil, attributes{"tailport": end(a.From), "headport": end(a.To), "constraint": "false"}
 	}
 	ports := attributes{"tailport": "t", "headport": "t", "weight": "100"}

@@ -61,4 +61,5 @@ const (
 	Fault        // a fault; in a path, any unusual step
 	Marked       // a move of a loop or, between phases, of the violation
 	Wrong        // the move that violates a property
+	Fixed        // the first move that the fixed twin makes differently
 )

@@ -26,6 +26,10 @@ func OfPath(s *story.Story) Figure {
 		if n > first {
 			a := t.arrow(n)
 			a.Lines = append(a.Lines, missed[n]...)
+			if fix := s.Step(n).FixText(); fix != "" { // last, so that no effect reads as a part of it
+				a.Style = Fixed
+				a.Lines = append(a.Lines, fix)
+			}
 			f.Arrows = append(f.Arrows, a)
 		}
 		f.Boxes = append(f.Boxes, t.box(n))
@@ -80,7 +84,7 @@ func missedBySender(s *story.Story) map[int][]string {
 			continue
 		}
 		m := s.Messages[i]
-		b := broadcast{m.Sent, printable.Shorten(m.Text, longestName), cmp.Or(obstacle(m), "not delivered")}
+		b := broadcast{m.Sent, story.ShortenMessage(m.Text, rowWidth/2), cmp.Or(obstacle(m), "not delivered")}
 		if receivers[b] == nil {
 			all = append(all, b)
 		}

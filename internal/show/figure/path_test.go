@@ -1,6 +1,7 @@
 package figure
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -121,5 +122,47 @@ func TestRolesOfAPath(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" || !strings.HasSuffix(f.Setting, " is --network bag") {
 		t.Errorf("%s; -want +got:\n%s", f.Setting, diff)
+	}
+}
+
+// wide returns failover with so many further fields in each replica: F0, F1 and so on.
+func wide(fields int) (s *story.Story, names []string) {
+	s = failover()
+	for i := range fields {
+		f := story.Field{Name: fmt.Sprint("F", i), Text: strings.Repeat("x", CellWidth)}
+		names = append(names, f.Name)
+		for _, u := range []*story.Update{&s.Start.Updates[0], &s.Start.Updates[1], &s.Steps[0].Updates[0]} {
+			u.Fields = append(u.Fields, f)
+		}
+	}
+	return s, names
+}
+
+func TestDecidingFieldsKeepTheirColumns(t *testing.T) {
+	for fields, agents := range map[int]int{6: 2, 10: 1, 100: 0} {
+		s, names := wide(fields)
+		s.Agents[0].Deciding, s.Agents[1].Deciding = names, names
+		if row := rows(OfPath(s))[0]; strings.Count(row, names[fields-1]+":") != agents {
+			t.Errorf("want the last of %d fields in %d agents: %s", fields, agents, row)
+		}
+	}
+}
+
+func TestTheLatestChangeHasAColumn(t *testing.T) {
+	s, _ := wide(10)
+	s.Steps[2].Updates = []story.Update{update(2, "", "F9", "new")}
+	if row := rows(OfPath(s))[6]; !strings.Contains(row, "F9: new*") {
+		t.Errorf("the last row is %s", row)
+	}
+}
+
+func TestNoColumnIsEmpty(t *testing.T) {
+	for outage, want := range map[string]string{"": "Value: 0", "crashed": "Value: 0 | crashed"} {
+		s := failover()
+		s.Agents[2].HasLabel = false
+		s.Steps[1].Updates = []story.Update{{Agent: 3, Local: story.Local{Outage: outage}}}
+		if row := rows(OfPath(s))[6]; !strings.HasSuffix(row, want) {
+			t.Errorf("the last row is %q, want %q at its end", row, want)
+		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
@@ -19,6 +18,9 @@ const (
 
 	// CellWidth is the length of a text that a cell can show whole. A longer one may be cut.
 	CellWidth = 36
+
+	// narrowCell is the least width at which a cell of several lines is still readable.
+	narrowCell = 12
 )
 
 // maxFields limits the columns of an agent, unless the property depends on more fields.
@@ -30,7 +32,8 @@ type table struct {
 	first   int
 	states  [][]story.Local
 	columns []column
-	isWhole bool // the columns fit on a page, so none is cut to less than CellWidth
+	widths  map[column]int // the results of widthOf
+	isWhole bool           // the columns fit on a page, so none is cut to less than CellWidth
 }
 
 // column shows a field of an agent, or its label.
@@ -40,9 +43,9 @@ type column struct {
 	isLabel bool
 }
 
-// tableOf chooses as many fields of each agent as fit on a page, and at least one.
+// tableOf returns the table of the states from a step on.
 func tableOf(s *story.Story, first int) *table {
-	t := &table{Story: s, first: first}
+	t := &table{Story: s, first: first, widths: map[column]int{}}
 	for n, states := range s.States() {
 		if n >= first {
 			t.states = append(t.states, states)
@@ -51,29 +54,62 @@ func tableOf(s *story.Story, first int) *table {
 	if s.Start == nil {
 		return t
 	}
-	fields, most := s.Telling(), maxFields
+	t.choose(t.candidates())
+	return t
+}
+
+// choice contains the fields that the columns of an agent can show.
+type choice struct {
+	fields   []string // in the order of the columns
+	ranked   []string // the same, the most important first
+	deciding int      // the violation depends on so many of the first, in both lists
+}
+
+// candidates returns the choice of each agent. After the deciding fields, it prefers those that
+// have changed last, because they are nearest to the violation.
+func (t *table) candidates() (all []choice) {
+	telling := t.Telling()
 	ofType := map[string][]model.ID{}
-	for a, agent := range s.Agents {
+	for a, agent := range t.Agents {
 		ofType[agent.Type] = append(ofType[agent.Type], model.ID(a+1))
 	}
 	type kind struct {
 		state    string
 		hasLabel bool
 	}
-	firstOf := map[kind]int{}
-	for a, agent := range s.Agents {
-		if peer, hasPeer := firstOf[kind{agent.Type, agent.HasLabel}]; hasPeer {
-			fields[a] = fields[peer]
-			continue
+	known := map[kind]choice{}
+	for a, agent := range t.Agents {
+		key, peers := kind{agent.Type, agent.HasLabel}, ofType[agent.Type]
+		c, isKnown := known[key]
+		if !isKnown {
+			c.fields = slices.DeleteFunc(telling[a], func(name string) bool { return t.isInLabel(agent, peers, name) })
+			for c.deciding < len(c.fields) && slices.Contains(agent.Deciding, c.fields[c.deciding]) {
+				c.deciding++
+			}
+			last := t.lastChanges(agent.Type)
+			c.ranked = slices.Clone(c.fields)
+			slices.SortStableFunc(c.ranked[c.deciding:], func(x, y string) int { return last[y] - last[x] })
+			known[key] = c
 		}
-		firstOf[kind{agent.Type, agent.HasLabel}] = a
-		fields[a] = slices.DeleteFunc(fields[a], func(name string) bool { return t.isInLabel(agent, ofType[agent.Type], name) })
-		most = max(most, min(len(agent.Deciding), rowWidth))
+		all = append(all, c)
 	}
-	for ; most > 0 && !t.isWhole; most-- {
-		t.choose(fields, most)
+	return all
+}
+
+// lastChanges returns the last step that changes each field, in any agent with a type of state.
+func (t *table) lastChanges(state string) map[string]int {
+	last := map[string]int{}
+	for i, step := range t.Steps {
+		for _, u := range step.Updates {
+			if u.Agent == story.Observer || t.Agents[u.Agent-1].Type != state {
+				continue
+			}
+			for _, f := range u.Fields {
+				last[f.Name] = i + 1
+			}
+		}
 	}
-	return t
+	return last
 }
 
 // isInLabel reports whether the label of an agent says what a field would. A label may only count the elements of a
@@ -102,28 +138,81 @@ func (t *table) isInLabel(a story.Agent, ofType []model.ID, name string) bool {
 	return true
 }
 
-// choose sets the columns: the label of each agent, and at most so many of its fields.
-func (t *table) choose(fields [][]string, most int) {
-	const gap = 2
+// choose sets the columns: the deciding fields of each agent, and as many others as fit on a page.
+// It leaves out a deciding field only if even narrow cells would not fit, and then begins with the
+// agents on which the violation does not depend.
+func (t *table) choose(choices []choice) {
+	for most := maxFields; most > 0; most-- {
+		t.setColumns(choices, func(a int) int { return max(most, choices[a].deciding) })
+		t.isWhole = t.width(CellWidth) <= rowWidth
+		if t.isWhole {
+			return
+		}
+	}
+	counts := make([]int, len(choices))
+	for a, c := range choices {
+		counts[a] = max(1, c.deciding)
+	}
+	for _, decides := range []bool{false, true} {
+		for most := min(slices.Max(counts), rowWidth); most > 0 && t.width(narrowCell) > rowWidth; most-- {
+			for a, agent := range t.Agents {
+				if agent.Decides == decides {
+					counts[a] = min(counts[a], most)
+				}
+			}
+			t.setColumns(choices, func(a int) int { return counts[a] })
+		}
+	}
+	t.isWhole = t.width(CellWidth) <= rowWidth
+}
+
+// setColumns sets the columns to the label of each agent, and a number of its fields. It leaves out
+// those that are empty in every row.
+func (t *table) setColumns(choices []choice, count func(agent int) int) {
 	t.columns = nil
-	for a, agent := range t.Agents {
-		id := model.ID(a + 1)
-		if agent.HasLabel || len(fields[a]) == 0 {
-			t.columns = append(t.columns, column{agent: id, isLabel: true})
+	for a, c := range choices {
+		id, before := model.ID(a+1), len(t.columns)
+		add := func(c column) {
+			if t.widthOf(c) > 0 {
+				t.columns = append(t.columns, c)
+			}
 		}
-		for _, name := range fields[a][:min(most, len(fields[a]))] {
-			t.columns = append(t.columns, column{agent: id, field: name})
+		label := column{agent: id, isLabel: true}
+		if t.Agents[a].HasLabel {
+			add(label)
+		}
+		chosen := c.ranked[:min(count(a), len(c.ranked))]
+		for _, name := range c.fields {
+			if slices.Contains(chosen, name) {
+				add(column{agent: id, field: name})
+			}
+		}
+		hasOutage := func(states []story.Local) bool { return states[id].Outage != "" }
+		if len(t.columns) == before && slices.ContainsFunc(t.states, hasOutage) {
+			t.columns = append(t.columns, label)
 		}
 	}
-	total := 0
+}
+
+// width returns the width of a row whose cells have at most so many characters in a line.
+func (t *table) width(widestCell int) (total int) {
+	const gap = 2
 	for _, c := range t.columns {
-		width := 0
-		for _, states := range t.states {
-			width = max(width, min(utf8.RuneCountInString(c.text(states)), CellWidth))
-		}
-		total += width + gap
+		total += min(t.widthOf(c), widestCell) + gap
 	}
-	t.isWhole = total <= rowWidth
+	return total
+}
+
+// widthOf returns the length of the longest text of a column.
+func (t *table) widthOf(c column) int {
+	width, isKnown := t.widths[c]
+	if !isKnown {
+		for _, states := range t.states {
+			width = max(width, utf8.RuneCountInString(c.text(states)))
+		}
+		t.widths[c] = width
+	}
+	return width
 }
 
 func (c column) text(states []story.Local) string {
@@ -177,7 +266,7 @@ func (t *table) lines(i, n int) []string {
 func (t *table) arrow(n int) Arrow {
 	const longestMove = 2 * rowWidth
 	step := t.Step(n)
-	text := fmt.Sprintf("%d. %s: %s", n, step.Who, printable.Shorten(step.What, longestMove))
+	text := fmt.Sprintf("%d. %s: %s", n, step.Who, story.ShortenMessage(step.What, longestMove))
 	if remark := t.Remark(n - 1); remark != "" {
 		text += " " + remark
 	} else if step.Sent > 0 && step.Sent < n-1 { // a table has no line that leads to the sender
