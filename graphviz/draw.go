@@ -1,7 +1,6 @@
 package graphviz
 
 import (
-	"bytes"
 	"context"
 	"io"
 	"regexp"
@@ -63,15 +62,14 @@ func drawPNG(ctx context.Context, w io.Writer, drawing digraph.Drawing) error {
 // render returns the SVG that a drawing settles on.
 func render(ctx context.Context, drawing digraph.Drawing) (svg []byte, err error) {
 	err = drawing(func(dot []byte) (width, height int, err error) {
-		svg, err = layout.Render(ctx, dot, "svg")
-		svg = cleanSVG(svg)
+		svg, err = layout.SVG(ctx, dot)
 		width, height = measure(svg)
 		return width, height, err
 	})
 	return svg, err
 }
 
-var measures = regexp.MustCompile(`<svg width="(\d+)(?:pt)?" height="(\d+)(?:pt)?"`)
+var measures = regexp.MustCompile(`<svg width="(\d+)" height="(\d+)"`)
 
 // measure returns the size of a drawing in pixels.
 func measure(svg []byte) (width, height int) {
@@ -80,18 +78,4 @@ func measure(svg []byte) (width, height int) {
 		height, _ = strconv.Atoi(string(m[2]))
 	}
 	return width, height
-}
-
-var xmlComment = regexp.MustCompile(`(?s)<!--.*?-->\n?`)
-
-// widthOfHelvetica lets a browser scale its font until a digit is as wide as in Helvetica, for which
-// Graphviz has made the boxes. The usual substitute on Linux is a seventh wider.
-const widthOfHelvetica = ` style="font-size-adjust:ch-width 0.556;text-rendering:geometricPrecision"`
-
-// cleanSVG removes the XML header and the comments, which contain the version of Graphviz. It also
-// changes the unit from points to pixels, because points are a third larger on a screen.
-func cleanSVG(svg []byte) []byte {
-	svg = bytes.Replace(svg, []byte(` xmlns=`), []byte(widthOfHelvetica+` xmlns=`), 1)
-	start := max(0, bytes.Index(svg, []byte("<svg")))
-	return measures.ReplaceAll(xmlComment.ReplaceAll(svg[start:], nil), []byte(`<svg width="$1" height="$2"`))
 }

@@ -92,11 +92,11 @@ func checkDrawing(t *testing.T, names []string) {
 	if got, want := bytes.Count(dot.Bytes(), []byte("\n")), len(d.Nodes)+len(d.Edges)+others; got != want {
 		t.Errorf("%d lines, want %d:\n%s", got, want, dot.Bytes())
 	}
-	svg, err := layout.Render(t.Context(), dot.Bytes(), "svg")
+	svg, err := layout.SVG(t.Context(), dot.Bytes())
 	if err != nil {
 		t.Fatalf("%v:\n%s", err, dot.Bytes())
 	}
-	gotNodes, gotEdges := texts(t, cleanSVG(svg))
+	gotNodes, gotEdges := texts(t, svg)
 	sortLines := func(a, b []string) int { return slices.Compare(a, b) } // Graphviz sorts lines by position
 	for _, x := range [][][]string{nodes, edges, gotNodes, gotEdges} {
 		slices.SortFunc(x, sortLines)

@@ -74,7 +74,7 @@ func render(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	svg, err := layout.Render(ctx, dot, "svg")
+	svg, err := layout.SVG(ctx, dot)
 	if err != nil {
 		return err
 	}
