@@ -69,6 +69,7 @@ func TestFile(t *testing.T) {
 	b.moves(2)
 	b.press("#next")
 	b.until("document.querySelector('#source').textContent.includes('Receive(')")
+	b.until(`/go:\d+–\d+$/.test(document.querySelector('#stack').textContent) && !document.querySelector('#source .here')`)
 	b.until("document.querySelector('#network').textContent.includes('agent 2 → agent 1: Accepted n=1')")
 	b.until("document.querySelector('#agents .moved del').textContent === '[]'")
 }

@@ -40,7 +40,7 @@ func TestPictures(t *testing.T) {
 	page := explored(t, 1, "--algo", "../../examples/services.TestStaleCache")
 	b = newBrowser(t)
 	b.do(chromedp.EmulateViewport(1360, 700, chromedp.EmulateScale(1.5)), chromedp.Navigate(page))
-	b.until("document.querySelector('#source .here, #source .before') !== null")
+	b.until("document.querySelector('#source code') !== null")
 	b.script("document.querySelector('#about').textContent = 'TestStaleCache'")
 	b.shoot("service.png")
 }

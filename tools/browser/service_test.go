@@ -15,6 +15,8 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/caulk-go/caulk/cli"
+	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/internal/show/viewer"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 )
@@ -134,4 +136,22 @@ func (b *browser) showsShop(steps []string) {
 		b.until(fmt.Sprintf("document.querySelector(%q).textContent.includes(%q)", selector, markup))
 	}
 	b.until("!document.querySelector('img') && document.title.startsWith('caulk')")
+}
+
+func TestOnlyAStepWithALineMarksOne(t *testing.T) {
+	b := newBrowser(t)
+	at := []steps.Frame{{File: "service_test.go", Line: 1}}
+	told := &steps.Story{Lanes: []string{"pay"}, Steps: []steps.Step{{Who: "pay", What: "calls", Stack: at}, {Who: "pay", What: "ends"}}}
+	html, err := viewer.StoryHTML("TestPay", "violated", told, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	page := filepath.Join(t.TempDir(), "page.html")
+	if err := os.WriteFile(page, html, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	b.do(chromedp.Navigate("file://" + page))
+	b.until("document.querySelector('#source code') !== null && !document.querySelector('#source li[class]')")
+	b.press("#previous")
+	b.until("document.querySelector('#source .here i')?.textContent === '1'")
 }

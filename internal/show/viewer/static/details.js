@@ -21,7 +21,9 @@ function showHandler(h) {
 // showFunction shows a function of a chain: a handler, and those that wrap it.
 function showFunction(h, chain) {
   $("stack").replaceChildren(...chain.map((f) => {
-    const name = element("small", { title: f.File }, `${f.Function} ${f.File.split("/").pop()}:${f.Line}`);
+    // It is unknown which lines of a handler have run, so none is singled out.
+    const range = f.Lines?.length > 1 ? `${f.First}–${f.First + f.Lines.length - 1}` : f.Line;
+    const name = element("small", { title: f.File }, `${f.Function} ${f.File.split("/").pop()}:${range}`);
     if (chain.length === 1) return name;
     const button = element("button", { "aria-current": f === h && "true" }, name);
     button.onclick = () => showFunction(f, chain);

@@ -47,7 +47,8 @@ export function select(n) {
   document.dispatchEvent(new CustomEvent("step", { detail: selected }));
 }
 
-// showSource shows a frame of the step's stack. A step without a line keeps that of its job's last call in view.
+// showSource shows a frame of the step's stack. A step without a line keeps its job's last call in
+// view, but marks nothing, because it is unknown which lines have run since.
 function showSource(depth) {
   const step = selectedStep();
   const stack = (story.Steps.slice(0, selected + 1).findLast((s) => s.Stack && s.Who === step.Who) || {}).Stack || [];
@@ -66,7 +67,7 @@ function showSource(depth) {
   while (lines[first - 1] !== undefined) first--;
   const items = [];
   for (let n = first; lines[n] !== undefined; n++) {
-    items.push(element("li", { class: n === frame.Line && (step.Stack ? "here" : "before") }, element("i", {}, String(n)), element("code", {}, lines[n])));
+    items.push(element("li", { class: n === frame.Line && Boolean(step.Stack) && "here" }, element("i", {}, String(n)), element("code", {}, lines[n])));
   }
   $("source").replaceChildren(...items);
   const here = items[frame.Line - first];
