@@ -86,9 +86,24 @@ func (r *Reports) Exceed(b model.Budget, what, flags string) {
 	case r.Explore != "":
 		search = r.Explore + " " + flags
 	case smaller.IsAsMade(r.System):
-		search = "explore " + trace.CommandLine(searchFlags(r.System)...) + " " + flags
+		search = "explore " + trace.CommandLine(withoutFlags(searchFlags(r.System), strings.Fields(flags))...) + " " + flags
 	}
 	r.Add(faultOf(b), fmt.Sprintf("%s, which the checked system does not allow: check it with %s", what, search))
+}
+
+// withoutFlags returns the words of a command line without the flags that other words set, and
+// without their values.
+func withoutFlags(words, others []string) (rest []string) {
+	isReplaced := false
+	for _, word := range words {
+		if strings.HasPrefix(word, "--") {
+			isReplaced = slices.Contains(others, word)
+		}
+		if !isReplaced {
+			rest = append(rest, word)
+		}
+	}
+	return rest
 }
 
 // searchFlags returns the flags of a system, with the bounds that keep its search finite.

@@ -68,3 +68,18 @@ func TestOnlyAnUnchangedSystemIsNamedByItsAlgorithm(t *testing.T) {
 		}
 	}
 }
+
+func TestTheAdviceHasEachFlagOnce(t *testing.T) {
+	a := model.Algorithm{Name: "quiet", Make: func(model.Config) model.System { return model.System{Agents: []model.Node{model.Of(quiet{})}} }}
+	sys, err := a.System(model.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sys.Budgets = map[model.Budget]int{model.Timeouts: 4}
+	sys.TimersLast = true
+	r := Reports{System: &sys, Self: 1, Log: nodelog.New(func(string) {}, nil)}
+	r.Exceed(model.Timeouts, "a fifth timeout", "--max-timeouts unlimited")
+	if got := r.List()[0]; !strings.HasSuffix(got, "--network bag --timers-last --max-timeouts unlimited") {
+		t.Errorf("the report is %q", got)
+	}
+}
