@@ -27,7 +27,7 @@ func (k Kind) String() string {
 	return [...]string{
 		BreadthFirst: "breadth first", Hunting: "hunting", LongWalks: "long walks", SymbolicSearch: "symbolic search",
 		Skipping: "skipping messages", InOrder: "symbolic search in order", Sweep: "sweep", OnSet: "on a set",
-		SmallerSearch: "smaller settings", OtherTwin: "a path of the other twin", SmallerFailures: "smaller failures",
+		SmallerSearch: "smaller settings", OtherTwin: "a path of the other twin", SmallerFailures: "the bug in smaller settings",
 		SmallerFixes: "smaller settings", DirectWalks: "direct walks", WithoutFaults: "without faults",
 	}[k]
 }

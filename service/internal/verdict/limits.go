@@ -33,7 +33,8 @@ func assumed(t *setup.Test, r *Verdict) remarks {
 		{r.Complete.Clock == bounds.CoarseClock && probes,
 			"microseconds make no difference to the service (otherwise set Test.ReadsClock)"},
 		{r.Complete.Walked,
-			"a process remembers no more than its calls show, as on random paths (to try all paths, set Test.ReadsClock)"},
+			"if two answers lead a process to the same next call, it also acts the same later, " +
+				"as on random paths that caulk has tried (to try all paths, set Test.ReadsClock)"},
 		{t.Host.LibraryMemory != "",
 			"what a library keeps from earlier replays in " + t.Host.LibraryMemory + " changes no call"},
 		{t.Host.HasUncheckedMemory,
