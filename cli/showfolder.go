@@ -67,7 +67,7 @@ func showOutcome(c *command.Call, name string, e index.Entry) error {
 
 func writeEntry(p *terminal.Page, e index.Entry) {
 	p.Line("%s", strings.TrimSpace(e.Result()+": "+p.Paint(terminal.Bold, e.Test)+"  "+e.Time))
-	for _, line := range e.Verdict {
+	for _, line := range e.Lines() {
 		p.Line("  %s", line)
 	}
 }

@@ -82,7 +82,8 @@ func beginReplay(t testing.TB) (record func(text string, fails bool)) {
 func outcomeOf(name string, r *explorer.Report, failure string, more ...string) outcome.Outcome {
 	o := outcome.Outcome{Test: name, Fails: failure != ""}
 	if r != nil {
-		o.Verdict = append(wording.OfTest(r).Summary(), more...)
+		isRepeated := func(line string) bool { return slices.Contains(more, line) }
+		o.Verdict = append(slices.DeleteFunc(wording.OfTest(r).Summary(), isRepeated), more...)
 	}
 	if o.Fails {
 		const longest = 300 // report.txt has all
@@ -122,6 +123,7 @@ func artifacts(stored, name string, sys *model.System, r *explorer.Report, failu
 		told := reported.Story(sys, named.Violation)
 		told.Setting = strings.TrimSpace(title + " " + told.Setting)
 		named.Violation.Story = told.Clean().Encode()
+		named.Diagram = reported.Redrawn(r.Diagram, told)
 		page := reported.Page{Name: name, Verdict: wording.OfTest(r).Headline, Report: text, Command: shell("replay", stored), Story: told, System: sys}
 		if err := addPath(files, &renamed, r.Violation, page); err != nil {
 			return files, err
@@ -132,7 +134,7 @@ func artifacts(stored, name string, sys *model.System, r *explorer.Report, failu
 		return files, err
 	}
 	files["report.json"] = append(report, '\n')
-	return files, addDiagrams(files, title, r.Diagram)
+	return files, addDiagrams(files, title, named.Diagram)
 }
 
 // addPath adds the files of a violation.

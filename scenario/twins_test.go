@@ -148,8 +148,10 @@ func TestTheBrokenTwinOutlivesItsTest(t *testing.T) {
 		if got := strings.Count(files["summary.md"], "/pair/broken\n"); got != summaries {
 			t.Errorf("%s: the summary has the broken twin %d times, want %d", ending, got, summaries)
 		}
-		if hasMark := strings.Contains(files["broken-report.txt"], "the fix "); hasMark != (ending == "pass") {
-			t.Errorf("%s: the report is:\n%s", ending, files["broken-report.txt"])
+		for _, file := range []string{"broken-report.txt", "broken-path.dot"} {
+			if hasMark := strings.Contains(files[file], "the fix "); hasMark != (ending == "pass") {
+				t.Errorf("%s: %s is:\n%s", ending, file, files[file])
+			}
 		}
 	}
 }

@@ -9,9 +9,12 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
+	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 )
 
@@ -44,6 +47,28 @@ func (e Entry) Result() string {
 
 // HasPassed reports whether the entry is known to be no failure.
 func (e Entry) HasPassed() bool { return e.rank() == passed }
+
+// IsOpen reports whether the page shows the picture of the entry without a click.
+func (e Entry) IsOpen() bool { return e.Fails || e.isViolated() }
+
+func (e Entry) isViolated() bool {
+	return len(e.Verdict) > 0 && strings.HasPrefix(e.Verdict[0], string(explorer.Violated))
+}
+
+// Lines returns the lines of the verdict with the answer first. The stored ones always begin with
+// the verdict of a search, because scripts read them.
+func (e Entry) Lines() []string {
+	lines := slices.Clone(e.Verdict)
+	if e.HasPassed() && e.isViolated() {
+		word := string(explorer.Violated)
+		lines[0] = word + ", as expected" + strings.TrimPrefix(lines[0], word)
+	}
+	if fix := slices.IndexFunc(lines, wording.IsAboutFix); fix > 0 {
+		lines[0] = "The fixed twin: " + lines[0]
+		return slices.Concat(lines[fix:], lines[:fix])
+	}
+	return lines
+}
 
 func (e Entry) rank() int {
 	switch {

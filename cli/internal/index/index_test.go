@@ -191,6 +191,9 @@ func TestDOTFilesAreRendered(t *testing.T) {
 	if !strings.Contains(string(svg), ">leader<") || !strings.Contains(page, `src="roles.dot.svg"`) {
 		t.Errorf("the picture is not rendered, or not shown:\n%s", svg)
 	}
+	if !strings.Contains(string(svg), "font-size-adjust") {
+		t.Errorf("without Helvetica, the text leaves its box:\n%s", svg)
+	}
 	if len(warnings) != 1 || !strings.Contains(warnings[0], "bad.dot") {
 		t.Errorf("the warnings are %q", warnings)
 	}
@@ -209,5 +212,25 @@ func TestRefusals(t *testing.T) {
 	}
 	if _, err := x.Write(t.Context(), func(int, int) {}); err == nil {
 		t.Error("the user's page is overwritten")
+	}
+}
+
+func TestTheAnswerComesFirst(t *testing.T) {
+	for _, c := range []struct {
+		fails         bool
+		verdict, want string
+		isOpen        bool
+	}{
+		{false, `"violated: p"`, "violated, as expected: p", true},
+		{true, `"violated: p"`, "violated: p", true},
+		{false, `"holds", "\"p\" is violated with n=1"`, "holds", false},
+		{false, `"holds", "\"p\" is fixed: holds", "assuming: a"`, "&#34;p&#34; is fixed: holds</p><p>assuming: a</p><p>The fixed twin: holds", false},
+	} {
+		stored := fmt.Sprintf(`{"schema": "caulk/outcome/v1", "fails": %t, "verdict": [%s]}`, c.fails, c.verdict)
+		_, page, _ := written(t, folder(t, map[string]string{"outcome.json": stored}))
+		_, card, _ := strings.Cut(page, "<details")
+		if !strings.Contains(card, "</small><p>"+c.want+"</p>") || strings.Contains(card, " open>") != c.isOpen {
+			t.Errorf("the card of %s is %s", stored, card)
+		}
 	}
 }

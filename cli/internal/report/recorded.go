@@ -25,7 +25,7 @@ import (
 )
 
 // NotReplayed is in every output that shows a stored result.
-const NotReplayed = "recorded, not replayed"
+const NotReplayed = "a stored result, not a new run"
 
 // Recorded is a stored result, as far as it can be shown without its system. Its texts are printable lines.
 type Recorded struct {

@@ -60,7 +60,7 @@ func provedWith(r *explorer.Report, s explorer.SmallerSetting) string {
 		return p.Verdict == explorer.Incomplete && !isSometimes(p) && !slices.Contains(s.Holds, p.Name)
 	}
 	if slices.ContainsFunc(r.Properties, lacksProof) {
-		text += ": only " + quoted(s.Holds, "and")
+		text += "; this proof covers only " + quoted(s.Holds, "and")
 	}
 	return text
 }

@@ -2,6 +2,7 @@ package wording
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 
@@ -12,9 +13,33 @@ import (
 )
 
 // Twins says in one line whether a bug is fixed.
-func Twins(r *explorer.TwinsReport, reader Reader) string { return printable.Line(twins(r, reader)) }
+func Twins(r *explorer.TwinsReport, reader Reader) string {
+	return printable.Line(twins(r, printable.Assuming(assumptionsOfFix(r, reader))))
+}
 
-func twins(r *explorer.TwinsReport, reader Reader) string {
+// TwinsLines says whether a bug is fixed, and then has a line for each assumption of the proof.
+func TwinsLines(r *explorer.TwinsReport, reader Reader) []string {
+	lines := []string{printable.Line(twins(r, ""))}
+	for _, a := range assumptionsOfFix(r, reader) {
+		lines = append(lines, printable.Line("assuming: "+a))
+	}
+	return lines
+}
+
+var aboutFix = regexp.MustCompile(`^("([^"\\]|\\.)*" (is|is not|is not proved to be|may be) fixed|the fixed twin violates )`)
+
+// IsAboutFix reports whether a line says if a bug is fixed. A stored outcome has only its lines.
+func IsAboutFix(line string) bool { return aboutFix.MatchString(line) }
+
+func assumptionsOfFix(r *explorer.TwinsReport, reader Reader) []string {
+	if r.Proof == nil || r.Fixed == nil {
+		return nil
+	}
+	return reader.folded(caveats.Others(r.Fixed, r.Proof.Assumptions))
+}
+
+// twins says whether a bug is fixed. The clause assuming follows a proof, and can be empty.
+func twins(r *explorer.TwinsReport, assuming string) string {
 	v := r.Broken.Violation
 	if v == nil {
 		return "nothing is known about a fix, because no path to a violation of the broken twin was found"
@@ -40,7 +65,7 @@ func twins(r *explorer.TwinsReport, reader Reader) string {
 		where = "with " + smaller.Setting(r.Proof.Lowered).String()
 	}
 	proof := fmt.Sprintf("holds %s, where the broken twin fails after %s%s",
-		where, plural(r.Proof.BrokenMoves, "move"), printable.Assuming(reader.folded(caveats.Others(r.Fixed, r.Proof.Assumptions))))
+		where, plural(r.Proof.BrokenMoves, "move"), assuming)
 	if len(r.Proof.Caveats) > 0 {
 		return name + " may be fixed: " + proof + "; but " + printable.Enumerate(r.Proof.Caveats, "and")
 	}
