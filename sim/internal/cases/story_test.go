@@ -134,3 +134,27 @@ func TestOnePowerFailureIsEnough(t *testing.T) {
 		}
 	}
 }
+
+func TestAStoryShowsWhereActionsWait(t *testing.T) {
+	for _, judge := range []func(*sim.World, string, func() error){(*sim.World).Eventually, (*sim.World).Finally} {
+		var line int
+		r := violates(t, only(0, 50), "served", func(w *sim.World) {
+			calls := 0
+			w.Node(func(*sim.Node) {})
+			w.Action("get", 3, func(*sim.Node, int) {
+				calls++
+				if calls > 1 { // the first returns, so the story must not count it
+					_, _, line, _ = runtime.Caller(0)
+					<-make(chan int)
+				}
+			})
+			judge(w, "served", func() error {
+				if calls == 3 {
+					return fmt.Errorf("%d calls hang", calls-1)
+				}
+				return nil
+			})
+		}, ") and 1 more still wait at a receive, within ")
+		contains(t, r.Text, fmt.Sprintf("(story_test.go:%d)", line+1))
+	}
+}

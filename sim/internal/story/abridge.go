@@ -17,6 +17,8 @@ func abridge(events []Event, nodes int) []Event {
 			return slices.DeleteFunc(events, func(e Event) bool { return e.isTraffic() && e.relevance <= least })
 		}
 	}
+	// Unfinished actions can be unrelated to the violation, so they must not displace its causes.
+	isExtra := func(e Event) bool { return e.Kind == Log || e.Kind == Unfinished }
 	for _, shorten := range []func([]Event) []Event{
 		without(routine),
 		without(nearby),
@@ -26,7 +28,7 @@ func abridge(events []Event, nodes int) []Event {
 		joinNotes,
 		without(indirect),
 	} {
-		if len(slices.DeleteFunc(slices.Clone(events), func(e Event) bool { return e.Kind == Log })) <= shortStory {
+		if len(slices.DeleteFunc(slices.Clone(events), isExtra)) <= shortStory {
 			break
 		}
 		events = shorten(events)

@@ -7,6 +7,7 @@ package story
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -55,7 +56,8 @@ const (
 	Fault
 	Crash
 	Note
-	Wait // what a goroutine does at a mutex
+	Wait       // what a goroutine does at a mutex
+	Unfinished // where an action waits at the violation
 	Violation
 	Message
 	Connection
@@ -113,9 +115,11 @@ func (e Event) what(width int) string {
 	return fmt.Sprintf("gets %s from %s", preview(e.Data, width), Name(e.From))
 }
 
+func isOwn(f steps.Frame) bool { return source.IsUserCode("", f.File) }
+
 // Chain returns the innermost line of a stack, and the innermost one of the user's own code if that is another.
 func Chain(stack []steps.Frame) string {
-	own := slices.IndexFunc(stack, func(f steps.Frame) bool { return source.IsUserCode("", f.File) })
+	own := slices.IndexFunc(stack, isOwn)
 	if own > 0 {
 		return fmt.Sprintf("%v, from %v", stack[0], stack[own])
 	}
@@ -137,9 +141,29 @@ func InLibrary(stack []steps.Frame) string {
 
 // InOwnFunction names the innermost function of the user's own code in a stack, or else its innermost function: " in db.open at db.go:12".
 func InOwnFunction(stack []steps.Frame) string {
-	own := slices.IndexFunc(stack, func(f steps.Frame) bool { return source.IsUserCode("", f.File) })
+	own := slices.IndexFunc(stack, isOwn)
 	frame := stack[max(own, 0)]
 	return fmt.Sprintf(" in %s at %v", frame.Function, frame)
+}
+
+// Within returns the end of a sentence that says how far a stack has got in the package that the
+// user's code calls: ", within db.Conn.send (conn.go:80, from pay.go:12)". It has the innermost line
+// of each file. The packages below that one are often codecs and buffers, which do not say what
+// the goroutine waits for.
+func Within(stack []steps.Frame) string {
+	own := max(slices.IndexFunc(stack, isOwn), 0)
+	i := max(own-1, 0)
+	for i > 0 && path.Dir(stack[i-1].File) == path.Dir(stack[i].File) {
+		i--
+	}
+	var files, lines []string
+	for _, f := range stack[i : own+1] {
+		if !slices.Contains(files, f.File) {
+			files = append(files, f.File)
+			lines = append(lines, f.String())
+		}
+	}
+	return fmt.Sprintf(", within %s (%s)", stack[i].Function, strings.Join(lines, ", from "))
 }
 
 // Tell returns the story of some events, with up to so many lines of logs after each step. Its timeline has all logs.

@@ -62,6 +62,7 @@ func (d *drawing) addMark(e Event) {
 	kinds := map[Kind]steps.MarkKind{
 		Action: steps.ActionMark, Fault: steps.FaultMark, Crash: steps.FaultMark, Note: steps.NoteMark,
 		Violation: steps.ViolationMark, Message: steps.MessageMark, Connection: steps.NoteMark, Wait: steps.NoteMark,
+		Unfinished: steps.NoteMark,
 	}
 	m := steps.Mark{Kind: kinds[e.Kind], Lane: laneOf(e.Node, d.nodes), At: e.At, IsMinor: e.Follows}
 	if e.Kind == Message {

@@ -21,10 +21,11 @@ type Action struct {
 
 // activity is what the test does in the present process of a node.
 type activity struct {
-	running   int         // actions and visits
-	exclusive *plan.Step  // the exclusive action that runs, or nil
-	waiting   []plan.Step // actions, the oldest first
-	visits    []*visit
+	running    int         // actions and visits
+	exclusive  *plan.Step  // the exclusive action that runs, or nil
+	waiting    []plan.Step // actions, the oldest first
+	visits     []*visit
+	unfinished []*actionCall // the oldest first
 }
 
 // AddAction adds an action or an operation.
@@ -77,9 +78,12 @@ func (w *World) act(n *Node, s plan.Step) {
 	actor.running++
 	w.Actions[i]++
 	call := story.Span{Kind: steps.CallBar, ID: len(w.Events)}
-	w.tell(story.Event{Kind: story.Action, Node: actor.ID, Text: a.label(s.Arg), Span: call}, nil)
+	c := &actionCall{label: a.label(s.Arg), begun: w.kernel.Now()}
+	w.tell(story.Event{Kind: story.Action, Node: actor.ID, Text: c.label, Span: call}, nil)
 	actor.process.Go(func() {
 		defer w.leave(actor)
+		actor.beginCall(c)
+		defer actor.endCall(c)
 		a.Do(n.ID, s.Arg)
 		w.Returns[i]++
 		w.tellEnd(actor.ID, call)

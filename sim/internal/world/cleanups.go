@@ -40,6 +40,7 @@ func (w *World) cleanUp(judge func()) {
 	w.isEnding, w.armed, w.diskFaults = true, nil, nil
 	w.isMisfit = w.plan.Fits(w.Shape) != nil
 	w.kernel.Suspend(judge)
+	w.waitsAtEnd = nil // the actions go on
 
 	// Finally does not see what happens from here on, so the test gets no credit for it.
 	goals, returns, states := slices.Clone(w.Goals), slices.Clone(w.Returns), w.States

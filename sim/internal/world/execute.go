@@ -130,6 +130,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	judge := outsideOfBubble(&watch, done, w.judgeEnd)
 	k.Drive(t.T, p.Seed, func() {
 		w.drive()
+		w.waitsAtEnd = w.actionWaits()
 		w.cleanUp(judge)
 		k.EndAll()
 	})
@@ -284,6 +285,7 @@ func (e *execution) violate(node int, property, reason string, stack bubble.Stac
 		property = "the test"
 	}
 	e.endLines()
+	e.tellUnfinished()
 	e.tellWaiters()
 	e.tell(story.Event{Kind: story.Violation, Node: node, Text: property + ": " + reason}, stack)
 	e.Property, e.Reason = property, reason

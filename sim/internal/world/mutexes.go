@@ -12,8 +12,8 @@ import (
 
 // This file tells what mutexes have to do with a violation.
 
-// longWait is the time after which a wait for a mutex can be the cause of a timeout. Computing takes
-// no simulated time, so most waits end within a sync or a round trip.
+// longWait is the time after which a wait can be the cause of a timeout. Computing takes no
+// simulated time, so most waits end within a sync or a round trip.
 const longWait = 100 * time.Millisecond
 
 // tellWaiters adds a step for each line at which goroutines of a node have waited long for mutexes.

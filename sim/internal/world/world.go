@@ -218,6 +218,7 @@ type execution struct {
 	replay           story.Replay // writes to Live
 	hasToldWrongDisk bool         // see host.Resolves
 	toldHeirs        [][2]int     // see host.Inherits
+	waitsAtEnd       []actionWait // for the checks of Finally, which run when the goroutines are gone
 }
 
 type phase uint8
