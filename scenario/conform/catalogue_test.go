@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/algos/raft"
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -94,4 +96,18 @@ func compareTwins(t *testing.T, first, second model.Algorithm, effort float64) (
 		}
 	}
 	return text
+}
+
+// Held agents and the origins at rare states add a fifth to what the same work covers.
+func TestTheWalksCoverRaft(t *testing.T) {
+	longtest.Require(t)
+	sys := withoutProperties(t, raft.Algorithms()[0], model.Config{Params: map[string]int{"terms": 3}})
+	c, err := newChecker(test{Call: testcall.Next(t), sys: &sys, subject: changed(mirrorOf(sys, sys.Node(1).StateType()), func(a *adapter) { a.interrupt = nil })})
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, err := c.sample(0)
+	if f != nil || err != nil || len(c.coverage.compared) < 8800 {
+		t.Errorf("%d transitions are compared: %v, %v", len(c.coverage.compared), f, err)
+	}
 }

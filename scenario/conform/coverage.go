@@ -44,7 +44,10 @@ func (c *coverage) add(s step, matching []*result, sent int) {
 // verdict returns the lines of a check without a difference, or an error if it has compared nothing.
 func (c *checker) verdict() ([]string, error) {
 	unset := c.fieldNames(func(f *field) bool { return !f.wasSet })
+	added := c.fieldNames(func(f *field) bool { return f.isAddedTo })
 	switch {
+	case added != nil:
+		return nil, fmt.Errorf("the method Read only adds to %s, so an empty value is never compared: assign the whole field", added[0])
 	case c.coverage.compared == nil:
 		return nil, errors.New("nothing was compared, because no run has an event for these agents: give the system a start, an input or a timer")
 	case c.coverage.messages == 0 && len(unset) == len(c.fields):

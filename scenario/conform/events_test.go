@@ -9,6 +9,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -240,6 +241,7 @@ func summing(addend func(sum int) int) machine {
 }
 
 func TestAnyAlternativeIsRight(t *testing.T) {
+	longtest.RequireOrRace(t)
 	agent := model.Choosing(func(c model.Chooser) model.Node {
 		return model.Of(summing(func(int) int { return model.Choose(c, 1, 2, 3) }))
 	})
@@ -316,13 +318,13 @@ func TestARoleSelectsAgents(t *testing.T) {
 	}
 }
 
-func TestReadMayOnlyAddToAMap(t *testing.T) {
+func TestReadMustAssignAMap(t *testing.T) {
 	forgets := readingOnly("", func(to *account, from account) {
 		if from.Balance < 2 {
 			maps.Copy(to.Seen, from.Seen)
 		}
 	})
-	wantIn(t, resultOf(t, banking(""), forgets, little), "differs from the model when it receives 2")
+	wantIn(t, resultOf(t, banking(""), forgets, little), "Read only adds to Seen")
 }
 
 func TestEventsFollowACrashAtAnotherNumberOfWrites(t *testing.T) {

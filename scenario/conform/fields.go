@@ -20,7 +20,7 @@ type field struct {
 	in   func(state reflect.Value) reflect.Value // settable, also if it is unexported
 
 	wasSet, wasLeft bool // by some call of Read
-	isAddedTo       bool // Read has added to it without clearing it, so to leave it alone means "empty"
+	isAddedTo       bool // Read has added to what it contained
 }
 
 // reader reads the states of one type.
@@ -86,7 +86,7 @@ func (r *reader) read(node adapter, right []*result) reading {
 			f.isAddedTo = true
 		}
 		switch {
-		case isZero && !isEmpty(f.in(others)) && !f.isAddedTo:
+		case isZero && !isEmpty(f.in(others)):
 			f.wasLeft = true
 			got.unset = append(got.unset, f)
 		case !isZero || f.in(zeros).Kind() != reflect.Interface: // that can have been nil in both

@@ -133,7 +133,7 @@ func (r replayer) shorten(p path, fails func(path) (moves int, ok bool)) (path, 
 			}
 		}
 		if len(p.moves) == before {
-			size /= 2
+			size = size * 3 / 4
 		}
 	}
 	return p, nil

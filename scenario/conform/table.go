@@ -30,6 +30,7 @@ type stateKey struct {
 // state is a local state. Its value is never modified.
 type state struct {
 	stateKey
+	number      int // from 1
 	value       any
 	transitions map[eventKey]*transition
 }
@@ -77,7 +78,7 @@ func newTable(sys *model.System) (*table, error) {
 
 func (t *table) state(key stateKey, value any) *state {
 	if t.states[key] == nil {
-		t.states[key] = &state{key, t.copy(value), map[eventKey]*transition{}}
+		t.states[key] = &state{key, len(t.states) + 1, t.copy(value), map[eventKey]*transition{}}
 	}
 	return t.states[key]
 }

@@ -147,12 +147,26 @@ func (s *sampler) preview(m model.Move) (p *part, next step, isPossible bool) {
 
 // Permits implements direct.Guide.
 func (s *sampler) Permits(m model.Move) bool {
-	if !m.Kind.Fault() && m.Choice == "" { // it has no alternative
+	hasAlternatives, isHeld := m.Kind.Fault() || m.Choice != "", m.To == s.held()
+	if !hasAlternatives && !isHeld {
 		return true
 	}
 	s.catchUp()
-	p, _, isPossible := s.preview(m)
-	return p == nil || isPossible
+	p, next, isPossible := s.preview(m)
+	if !isPossible {
+		return p == nil
+	}
+	return !isHeld || !next.taken.isCompared
+}
+
+// held returns the agent that may now make only new steps, or 0. Every second walk has one, from
+// some move on. So an early state meets late messages; see TestTheWalksCoverRaft.
+func (s *sampler) held() model.ID {
+	const latest = 17 // a prime, so that each agent is held from each move
+	if s.walks%2 == 0 || len(s.walker.Moves) <= s.walks%latest {
+		return 0
+	}
+	return s.agents[s.walks/2%len(s.agents)]
 }
 
 // SeeIdle implements direct.Guide. A node must also ignore what its agent ignores.
@@ -164,6 +178,15 @@ func (s *sampler) SeeIdle(m model.Move) {
 	}
 }
 
+// StateOf implements direct.Guide.
+func (s *sampler) StateOf(id model.ID) int {
+	s.catchUp()
+	if p := s.parts[id]; p != nil {
+		return p.last().taken.to.number
+	}
+	return 0
+}
+
 // isNew reports whether a step is worth a node. A mistake in what Read cannot see shows only in a
 // later step. So once new transitions are rare, a new pair counts too, unless it changes nothing.
 func (s *sampler) isNew(before, next step) bool {
@@ -172,8 +195,16 @@ func (s *sampler) isNew(before, next step) bool {
 	return !next.taken.isCompared || isNewPair
 }
 
+// onlySeemsToEnd reports whether a held agent can be why a property of ends fails. That is too
+// frequent for the stepper, and the other walks find real violations.
+func (s *sampler) onlySeemsToEnd() bool {
+	isOfEnds := func(p model.Property) bool { return p.Kind == model.KindAtEnd }
+	return s.held() != 0 && slices.ContainsFunc(s.sys.AllProperties(), isOfEnds)
+}
+
 func (s *sampler) judgeWalk() (*finding, error) {
-	if s.walker.Status == direct.Suspect || s.err != nil {
+	isSuspect := s.walker.Status == direct.Suspect && !s.onlySeemsToEnd()
+	if isSuspect || s.err != nil {
 		f, err := s.violationOn(s.run)
 		if f != nil || err != nil || s.err != nil {
 			return f, err
