@@ -156,7 +156,7 @@ func (b *builder) flags() ([]string, error) {
 	name := filepath.Join(b.temp, "overlay.json")
 	flags := []string{"-overlay", name}
 	if b.workspace != nil {
-		flags = append(flags, "-mod=readonly")
+		flags = append(flags, "-mod=readonly", "-modfile=") // see overlayModFile
 		err = b.workspace.write()
 	}
 	return flags, errors.Join(err, os.WriteFile(name, overlay, 0o600))

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"golang.org/x/mod/modfile"
+
+	"github.com/caulk-go/caulk/cli/internal/goflags"
 )
 
 // workspace is a temporary go.work with the user's modules. In a workspace, the go command finds what caulk
@@ -42,10 +44,22 @@ func (b *builder) openWorkspace() error {
 		return nil
 	}
 	b.workspace = &workspace{name: filepath.Join(b.temp, "go.work"), folders: map[string]string{}}
-	if err := errors.Join(read(b.workspace, file), b.useVendored(vendor, vendored)); err != nil {
+	if err := errors.Join(read(b.workspace, file), b.useVendored(vendor, vendored), b.overlayModFile()); err != nil {
 		return err
 	}
 	return b.addCommandLine()
+}
+
+// overlayModFile puts the file of the user's -modfile in the place of go.mod, because a workspace
+// does not allow that flag.
+func (b *builder) overlayModFile() error {
+	names := goflags.Values(b.env.GOFLAGS, "modfile")
+	if len(names) == 0 || names[len(names)-1] == "" {
+		return nil
+	}
+	name := names[len(names)-1]
+	b.overlay[b.env.GOMOD] = name
+	return b.workspace.addSums(strings.TrimSuffix(name, ".mod") + ".sum")
 }
 
 // useVendored replaces modules by their vendored copies, which can be patched, or private.
