@@ -65,7 +65,11 @@ func (e Entry) Lines() []string {
 	}
 	if fix := slices.IndexFunc(lines, wording.IsAboutFix); fix > 0 {
 		lines[0] = "The fixed twin: " + lines[0]
-		return slices.Concat(lines[fix:], lines[:fix])
+		end := len(lines)
+		if e.Fails { // its cause is the last line, and the fix can have been proved all the same
+			end--
+		}
+		return slices.Concat(lines[end:], lines[fix:end], lines[:fix])
 	}
 	return lines
 }

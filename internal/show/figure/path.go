@@ -40,6 +40,9 @@ func OfPath(s *story.Story) Figure {
 	if f.has(Fault) {
 		f.Legend += " Orange: a fault, or a message that is a duplicate or was overtaken."
 	}
+	if f.has(Fixed) {
+		f.Legend += " Green: the move that the fix changes."
+	}
 	if first > 0 {
 		f.Legend += fmt.Sprintf(" The first %d moves are left out.", first)
 	}

@@ -3,14 +3,16 @@ package story
 import (
 	"regexp"
 	"slices"
+	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/internal/printable"
 )
 
-// zeroField matches a field of a message whose value is zero or empty. It also matches each quoted
-// string, so that nothing within one is taken for a field.
-var zeroField = regexp.MustCompile(`"(?:[^"\\]|\\.)*"| [\pL_][\pL\pN_.]* (?:0|""|\[\]|\{\}|false|nil)`)
+// zeroField matches an exported field of a message whose value is zero or empty. It also matches
+// each quoted string, so that nothing within one is taken for a field.
+var zeroField = regexp.MustCompile(`"(?:[^"\\]|\\.)*"| \p{Lu}[\pL\pN_.]* (?:0|""|\[\]|\{\}|false|nil)`)
 
 // DropZeros leaves out the zero fields of a message's text, the last one first, until the text
 // fits. It then ends with "…".
@@ -22,7 +24,9 @@ func DropZeros(text string, fits func(string) bool) string {
 	for _, at := range slices.Backward(zeroField.FindAllStringIndex(text, -1)) {
 		from, to := at[0], at[1]
 		isWholeValue := to == len(text) || text[to] == ' '
-		if text[from] == '"' || !isWholeValue {
+		next, _ := utf8.DecodeRuneInString(strings.TrimSpace(text[to:]))
+		isProse := unicode.IsLower(next) // of a method Detail
+		if text[from] == '"' || !isWholeValue || isProse {
 			continue
 		}
 		text = text[:from] + text[to:]

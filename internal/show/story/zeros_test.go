@@ -21,3 +21,11 @@ func TestZerosAreDroppedBeforeAValueIsCut(t *testing.T) {
 		}
 	}
 }
+
+func TestOwnWordsKeepTheirZeros(t *testing.T) {
+	for _, text := range []string{"Put moves shard 0 from replica 0", "Bits [true false true false true]", "receives Ack 0 from agent 1"} {
+		if got := story.DropZeros(text, func(string) bool { return false }); got != text {
+			t.Errorf("%s becomes %s", text, got)
+		}
+	}
+}

@@ -22,14 +22,15 @@ type outage struct {
 func (t *Teller) noteOutage(s *rules.State, m rules.Move) {
 	c := s.Call(m).Call
 	begun := outage{rules.Outage{Fake: c.Fake, Choice: m.Choice}, len(t.Story.Steps)}
-	isKnown := slices.ContainsFunc(t.outages, func(o outage) bool { return o.Outage == begun.Outage })
+	isAlike := func(o outage) bool { return o.Outage == begun.Outage }
+	isKnown := s.IsInOutage(m) && slices.ContainsFunc(t.outages, isAlike)
 	if isKnown || !t.rules.Table.Host.Fakes[c.Fake].Failure(m.Choice).Lasts {
 		return
 	}
 	if s.Processes[m.Process].Mark(c).Answer != nil { // the step of the effect also tells the failure
 		begun.first = t.effects[openCall{m.Process, c}] + 1
 	}
-	t.outages = append(t.outages, begun)
+	t.outages = append(slices.DeleteFunc(t.outages, isAlike), begun)
 }
 
 // addOutageEnds adds a step for each outage that is over if a call takes effect in a state.
