@@ -16,6 +16,7 @@ import (
 // The Bodies of every algorithm include all kinds of messages that a search finds, so
 // coverage can list those that are never sent.
 func TestBodies(t *testing.T) {
+	longtest.RequireOrRace(t)
 	for _, a := range algos.All() {
 		t.Run(a.Name, func(t *testing.T) {
 			sys, err := a.System(model.Config{})

@@ -18,6 +18,7 @@ import (
 // their own earlier results, and must behave the same: a handler that writes to a nil map
 // panics, and one that appends in place changes the state that another call has returned.
 func TestHandlersWorkWithoutCaulk(t *testing.T) {
+	longtest.RequireOrRace(t)
 	for _, a := range algos.All() {
 		t.Run(a.Name, func(t *testing.T) {
 			t.Parallel()

@@ -92,6 +92,7 @@ func TestNamesOfAlgorithms(t *testing.T) {
 }
 
 func TestTheFlagsOfAPictureMakeItsSystem(t *testing.T) {
+	longtest.RequireOrRace(t)
 	changes := map[string]func(*model.System){
 		"nothing": func(*model.System) {},
 		"faults":  func(s *model.System) { *s = s.WithFaults() },

@@ -7,6 +7,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -115,6 +116,7 @@ func TestAnExpiryWithoutClocksRemovesNoRemarkOfASmallerSetting(t *testing.T) {
 
 // The sample of the smaller setting is too short to see agent 4 change.
 func TestAProofWithoutClocksGivesAFixNoFalseCaveat(t *testing.T) {
+	longtest.RequireOrRace(t)
 	type box struct{ N int }
 	const wrong = 7
 	twin := func(turns, body int) explorer.Twin {

@@ -129,6 +129,7 @@ func comparers(body func() any, matches func(v any) bool) map[string]model.Syste
 
 // The verdict is what the comparison gives for the original.
 func TestConstantsKeepTheirIdentity(t *testing.T) {
+	longtest.RequireOrRace(t)
 	is := func(target error) func(any) bool { return func(v any) bool { return errors.Is(v.(error), target) } }
 	equals := func(target any) func(any) bool { return func(v any) bool { return v == target } }
 	just := func(v any) func() any { return func() any { return v } }

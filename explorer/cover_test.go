@@ -150,6 +150,7 @@ func TestCoverageOfWhatNeverHappens(t *testing.T) {
 // To show what was found, a search that was cut asks for moves that it did not
 // make: these are not covered, and their states have no names.
 func TestCoverageOfACutSearch(t *testing.T) {
+	longtest.RequireOrRace(t)
 	bounds := []int64{10, 100, 1000, 5000}
 	if !longtest.Enabled() {
 		bounds = bounds[:2]

@@ -57,6 +57,7 @@ func TestALargerEffortContinuesASmallerOne(t *testing.T) {
 }
 
 func TestWhatAnAimSpends(t *testing.T) {
+	longtest.RequireOrRace(t)
 	sys := endless(systemOf(producer(3), remembering()))
 	sys.Properties = []model.Property{model.AtEnd("never", func(model.View) error { return nil })}
 	moves := map[explorer.Aim]int64{}
@@ -73,6 +74,7 @@ func TestWhatAnAimSpends(t *testing.T) {
 }
 
 func TestWalksGrowLonger(t *testing.T) {
+	longtest.RequireOrRace(t)
 	const far = 1000
 	sys := systemOf(model.Of(scripted[int, int]{actions: countTo[int](1 << 30)}))
 	sys.Properties = []model.Property{neverAt(1, far)}

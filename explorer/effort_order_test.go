@@ -10,6 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -31,6 +32,7 @@ func oneToFour(p model.Property) model.System {
 }
 
 func TestSymbolicProofsOnQueues(t *testing.T) {
+	longtest.RequireOrRace(t)
 	rises := model.EachChange("rises", func(_ model.ID, before, after int) error { return errorIf(after < before) })
 	byOne := model.EachChange("by one", func(_ model.ID, before, after int) error { return errorIf(after != before+1) })
 	for _, c := range []struct {
@@ -95,6 +97,7 @@ func TestNoProverGoesOnAfterASpuriousCounterexample(t *testing.T) {
 }
 
 func TestTheRemedyFollowsFromWhatGrows(t *testing.T) {
+	longtest.RequireOrRace(t)
 	timer := func(do func(int) (int, []model.Message[int], bool)) model.Node {
 		return model.Of(scripted[int, int]{actions: []model.Action[int, int]{{Name: "timeout", Kind: model.Timer, Do: do}}})
 	}

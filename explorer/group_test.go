@@ -154,6 +154,7 @@ func TestGroupDisagrees(t *testing.T) {
 
 // Several processes give the same report as one.
 func TestGroupOfRandomSystems(t *testing.T) {
+	longtest.RequireOrRace(t)
 	for seed := range longtest.Scale[uint64](10, 200) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -35,6 +36,7 @@ func TestAMessageThatOnlyRestartsACountdownHasAnEffect(t *testing.T) {
 
 // Any of the entries violates the property, so the order of the map could choose the path.
 func TestTheOrderOfAMapChangesNoReport(t *testing.T) {
+	longtest.RequireOrRace(t)
 	type outbox struct{ Unsent map[int]bool }
 	sender := scripted[outbox, int]{
 		fresh: func(model.ID, int) (outbox, []model.Message[int]) { return outbox{map[int]bool{1: true, 2: true}}, nil },
@@ -141,6 +143,7 @@ func TestALoopNamesTheTimerThatItStarves(t *testing.T) {
 }
 
 func TestAnOpenPropertySaysWhatHasStoppedItsProof(t *testing.T) {
+	longtest.RequireOrRace(t)
 	isFine := func(v model.View) bool { return coins(v) < 2 }
 	with := func(change func(*model.System)) model.System {
 		sys := spending(always(isFine))

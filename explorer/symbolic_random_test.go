@@ -36,6 +36,7 @@ func TestRandomSymbolic(t *testing.T) {
 
 // Each of these systems shows a mistake in one rule, which the first 40 do not.
 func TestSymbolicOnRareSystems(t *testing.T) {
+	longtest.RequireOrRace(t)
 	for rule, seed := range map[string]uint64{
 		"disconnections are made in rounds":                 517,
 		"skipping keeps the rest of a queue":                74,

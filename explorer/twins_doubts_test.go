@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -215,6 +216,7 @@ func TestTwinsThatAssumeOtherRuns(t *testing.T) {
 }
 
 func TestTwinsWithBoundaries(t *testing.T) {
+	longtest.RequireOrRace(t)
 	within := func(mode int, boundary func(model.View) bool) explorer.Twin {
 		sys := backedUp(mode)
 		sys.Boundary = boundary

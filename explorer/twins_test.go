@@ -167,6 +167,7 @@ func towerTwin(t *testing.T, failsWith int, topBySize map[int]int) explorer.Twin
 }
 
 func TestAProofCountsOnlyWhereTheBrokenTwinFails(t *testing.T) {
+	longtest.RequireOrRace(t)
 	low, endless := map[int]int{1: 3, 2: 3, 3: 3}, map[int]int{1: 3, 2: 3, 3: 1 << 30}
 	r := exploreTwins(t, towerTwin(t, 1, endless), towerTwin(t, 0, low))
 	if r.Fixed.Verdict != explorer.Holds || r.Proof == nil || r.Proof.Lowered["size"] != 1 {

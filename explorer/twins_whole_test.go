@@ -76,6 +76,7 @@ func mazeTwin(t *testing.T, isBroken bool) explorer.Twin {
 }
 
 func TestTwinsShowTheShortestPathThatTheyKnow(t *testing.T) {
+	longtest.RequireOrRace(t)
 	first := 0
 	o := explorer.Options{Effort: 1, Progress: func(p explorer.Progress) {
 		if p.Broken != nil {

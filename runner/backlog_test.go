@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -51,6 +52,7 @@ func (d *depot) collect(count int) {
 }
 
 func TestABacklogDrains(t *testing.T) {
+	longtest.RequireOrRace(t)
 	for count, size := range map[int]int{9000: 0, 20: 1 << 20} {
 		inDepot(t, fmt.Sprint(count, " messages"), func(d *depot, sys *model.System) {
 			sys.Agents[0], sys.Restart = model.Of(collector{strings.Repeat("x", size)}), nil

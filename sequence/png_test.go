@@ -7,12 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/sequence"
 )
 
 // The picture has twice the size of the SVG, and the colours of what the chart contains.
 func TestPNG(t *testing.T) {
+	longtest.Require(t)
 	loop := lossy(t)
 	loop.LoopFrom = new(2)
 	fine := &sequence.Chart{Agents: []string{"a"}, Rows: []sequence.Row{{Agent: 1, Label: "tick"}}, End: "holds", Fine: true, Loops: true}

@@ -255,6 +255,7 @@ func TestALeaseEndsWhileItsNodeIsDown(t *testing.T) {
 }
 
 func TestANodeThatIsDownNeitherWritesNorSends(t *testing.T) {
+	longtest.RequireOrRace(t)
 	agent := model.Of(renter{ping: campaign})
 	falls := noting(func(before, after leasehold) bool { return after.Term < before.Term })
 	isAhead := never(func(v model.View) bool { return first(v).Term > 1 })

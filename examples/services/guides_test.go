@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 )
@@ -46,6 +47,7 @@ func readAfterWrite(table prices) service.Test[prices] {
 func newPrices() prices { return service.NewTable("prices", map[string]int{"book": 10}) }
 
 func TestWiderSearch(t *testing.T) {
+	longtest.Require(t)
 	test := readAfterWrite(newPrices())
 	test.Jobs[0].Times = 1
 	test.Faults = &service.Faults{Timeouts: 1, Cancels: 1}

@@ -19,6 +19,7 @@ type reborn struct{ durable[counter2, int] }
 func (reborn) AsksIncarnation() {}
 
 func TestAnUpgradeThatChangesNothingIsNoStep(t *testing.T) {
+	longtest.Require(t)
 	sum := func(v model.View) int { return model.StateOf[counter2](v, 1).N + model.StateOf[counter2](v, 2).N }
 	rises := model.EveryStep("the sum rises", func(before, after model.View) error { return failIf(sum(after) <= sum(before)) })
 	older, newer := pair(acting(count1)), pair(acting(count2), rises)
@@ -99,6 +100,7 @@ func answering(isWilling bool, migrations ...model.Migration) model.System {
 }
 
 func TestNotesSayWhatWasNotChecked(t *testing.T) {
+	longtest.Require(t)
 	same := answering(true)
 	strict := answering(true)
 	strict.Properties = append(strict.Properties, anything)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/internal/harness/debug"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
@@ -123,6 +124,7 @@ func TestImpossibleMove(t *testing.T) {
 
 // The reference is the stepper, which lists all moves of a state.
 func TestRandomPathsEndAsWithAllMoves(t *testing.T) {
+	longtest.Require(t)
 	kinds := map[string]bool{}
 	for _, a := range algos.All() {
 		sys, err := a.System(model.Config{})

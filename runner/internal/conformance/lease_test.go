@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/scenario"
 )
@@ -229,6 +230,7 @@ func hasLaterHolder(view model.View) bool {
 }
 
 func TestLeaseProtocolIsProved(t *testing.T) {
+	longtest.RequireOrRace(t)
 	var cases []scenario.Case
 	for _, v := range slices.Concat(variants(false), variants(true)) {
 		want := scenario.Want{Verdict: explorer.Holds, Strict: true}

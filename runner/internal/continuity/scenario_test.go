@@ -68,6 +68,7 @@ func TestNewClustersAndLatePackets(t *testing.T) {
 
 // With equal names, a stranger that has not met a node looks to it like a peer with a new disk. It cannot make a node discard data.
 func TestAStrangerThatHasMetOnePeer(t *testing.T) {
+	longtest.Require(t)
 	s := setting{protocol: runnersProtocol(), agent: agents()[needsData], nodes: 3, actions: 1, hasData: true, hasHalfMetStrangers: true}
 	cases := []scenario.Case{{
 		Name: "it is taken for a peer", System: s.system(), Options: explorer.Options{Symmetry: true, Properties: []string{takesNoStranger}},

@@ -102,6 +102,7 @@ func prove(t *testing.T, payments, greetings, ends int) {
 
 // This is the quick form of the proofs below.
 func TestOnePaymentWithATransport(t *testing.T) {
+	longtest.Require(t)
 	_, own, _ := settings(1, 0, 1)
 	scenario.Run(t, []scenario.Case{{Name: "one end", System: own.system(), Want: scenario.Want{Verdict: explorer.Holds, Strict: true}}})
 }
@@ -135,6 +136,7 @@ func violates(name string, s setting, property string) scenario.Case {
 
 // A payee without its numbers tells a kept packet from a new one only by the clocks.
 func TestAWipeWithALaggingClockCanCountTwice(t *testing.T) {
+	longtest.Require(t)
 	_, _, s := settings(1, 0, 1)
 	s.hasLags, s.hasPayerWipes = true, false
 	scenario.Run(t, []scenario.Case{violates("a kept packet", s, atMostOnce)})

@@ -230,6 +230,7 @@ func isKnowable(routes []route) bool {
 }
 
 func TestRandomRolloutsAgreeWithRealNodes(t *testing.T) {
+	longtest.RequireOrRace(t)
 	compare(t, longtest.Scale(40, 400), false, "holds, works: true", "violated, works: false", "other-version, works: false")
 }
 
