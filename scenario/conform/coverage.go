@@ -134,7 +134,9 @@ func (c *checker) limits() (texts []string) {
 	}
 	add("an action where the agent disables it", func(n model.Node) bool { return len(n.Actions()) > 0 })
 	add("a message that the agent does not accept", model.Node.CanRefuse)
-	add("how long a countdown runs", func(n model.Node) bool { return len(model.Countdowns(n)) > 0 })
+	add("how long a timer runs", func(n model.Node) bool {
+		return slices.ContainsFunc(n.Actions(), func(a model.NodeAction) bool { return a.Kind == model.Timer })
+	})
 	add("a power failure between writes", func(n model.Node) bool { return n.Buffers() && n.CanInterrupt() })
 	return texts
 }

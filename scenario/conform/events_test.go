@@ -197,7 +197,7 @@ func TestAPassNamesItsGaps(t *testing.T) {
 	wantIn(t, resultOf(t, banking(""), some, little), "no difference in 5 local transitions of 1 agent", "which is no proof",
 		"never tried: a connection notice, a wipe, a restart, a crash between writes (the adapter is no Interrupter)",
 		"never set by Read: Copy, Breaks, Seen not always set by Read: Lease agents not tested: agent 2",
-		"no adapter can check: an action where the agent disables it, how long a countdown runs")
+		"no adapter can check: an action where the agent disables it, how long a timer runs")
 }
 
 func TestReadCannotEchoTheModel(t *testing.T) {
