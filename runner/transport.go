@@ -54,7 +54,7 @@ type Transport interface {
 // should return errors to the sender, as the result of Send.
 //
 // It also takes the body of a request of the default transport. A server must then answer nil with
-// an empty 200, and an error with a status of 400 or more: the sender tests that.
+// an empty 200, and an error with 400 and its text: the sender tests that.
 func (n *Node) Receive(packet []byte) error {
 	return n.links.Receive(packet)
 }
