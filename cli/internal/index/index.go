@@ -60,8 +60,7 @@ func (e Entry) isViolated() bool {
 func (e Entry) Lines() []string {
 	lines := slices.Clone(e.Verdict)
 	if e.HasPassed() && e.isViolated() {
-		word := string(explorer.Violated)
-		lines[0] = word + ", as expected" + strings.TrimPrefix(lines[0], word)
+		return slices.Insert(lines, 0, "violated, as expected") // scripts also read the next line here
 	}
 	if fix := slices.IndexFunc(lines, wording.IsAboutFix); fix > 0 {
 		lines[0] = "The fixed twin: " + lines[0]

@@ -221,7 +221,7 @@ func TestTheAnswerComesFirst(t *testing.T) {
 		verdict, want string
 		isOpen        bool
 	}{
-		{false, `"violated: p"`, "violated, as expected: p", true},
+		{false, `"violated: p"`, "violated, as expected</p><p>violated: p", true},
 		{true, `"violated: p"`, "violated: p", true},
 		{false, `"holds", "\"p\" is violated with n=1"`, "holds", false},
 		{false, `"holds", "\"p\" is fixed: holds", "assuming: a"`, "&#34;p&#34; is fixed: holds</p><p>assuming: a</p><p>The fixed twin: holds", false},
