@@ -87,13 +87,23 @@ func stateTypes(sys model.System) (types []reflect.Type) {
 	return types
 }
 
-// resultOf makes a check with a part of the usual work, and returns its text. It fails no test.
+// resultOf makes a check with a part of the usual work, and returns its text. It fails the test
+// only if a sequence is in no real run.
 func resultOf(t *testing.T, sys model.System, s subject, effort float64) string {
 	c, err := newChecker(test{Call: testcall.Next(t), sys: &sys, subject: s})
 	if err != nil {
 		return err.Error()
 	}
 	c.effort = effort
+	c.command = func(s sequence) string {
+		if c.coverage.nodes < 300 && c.coverage.nodes%5 == 0 { // the stepper is slow
+			p, err := c.replayer.repeat(s.run)
+			if err != nil || !slices.EqualFunc(p.moves, s.moves, func(a, b model.Move) bool { return digestOf(a) == digestOf(b) }) {
+				t.Errorf("the stepper does not repeat the run %v: %v", s.moves, err)
+			}
+		}
+		return "a command"
+	}
 	f, err := c.search(t.Context(), 0)
 	if err != nil {
 		return err.Error()

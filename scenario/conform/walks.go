@@ -162,7 +162,10 @@ func (s *sampler) Permits(m model.Move) bool {
 // held returns the agent that may now make only new steps, or 0. Every second walk has one, from
 // some move on. So an early state meets late messages; see TestTheWalksCoverRaft.
 func (s *sampler) held() model.ID {
-	const latest = 17 // a prime, so that each agent is held from each move
+	const latest = 17     // a prime, so that each agent is held from each move
+	if s.sys.TimersLast { // a timer would overtake the message that is held back
+		return 0
+	}
 	if s.walks%2 == 0 || len(s.walker.Moves) <= s.walks%latest {
 		return 0
 	}
