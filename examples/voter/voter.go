@@ -2,7 +2,10 @@
 // prove a model, and hold this code to it: see docs/algorithms/conform.md.
 package voter
 
-import "time"
+import (
+	"sync"
+	"time"
+)
 
 // Timeout is how long a voter waits before it asks for votes.
 const Timeout = time.Second
@@ -30,6 +33,7 @@ type Voter struct {
 	Config
 	Inbox chan Packet // close it to stop the voter
 
+	mu       sync.Mutex
 	hasVoted bool
 	votes    []int
 }
@@ -57,6 +61,8 @@ func (v *Voter) loop() {
 }
 
 func (v *Voter) campaign() {
+	v.mu.Lock()
+	defer v.mu.Unlock()
 	if v.hasVoted {
 		return
 	}
@@ -73,6 +79,8 @@ func (v *Voter) campaign() {
 }
 
 func (v *Voter) receive(p Packet) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
 	switch {
 	case p.IsGrant:
 		v.votes = append(v.votes, p.Peer)

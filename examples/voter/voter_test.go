@@ -16,7 +16,6 @@ type adapter struct {
 }
 
 func (a *adapter) Do(m model.Move) []message {
-	a.sent = nil
 	switch m.Kind {
 	case model.Beginning:
 		a.voter = Start(a.config)
@@ -29,10 +28,14 @@ func (a *adapter) Do(m model.Move) []message {
 		<-time.After(Timeout)
 	}
 	synctest.Wait()
-	return a.sent
+	sent := a.sent
+	a.sent = nil
+	return sent
 }
 
 func (a *adapter) Read(s *state) {
+	a.voter.mu.Lock()
+	defer a.voter.mu.Unlock()
 	s.HasVoted = a.voter.hasVoted
 	s.Votes = model.IDSet{}
 	for _, id := range a.voter.votes {
