@@ -184,6 +184,48 @@ func TestAnEmptyResponseAloneConfirmsNothing(t *testing.T) {
 	}
 }
 
+// tersely answers each error of a server with only a status.
+func tersely(serve http.HandlerFunc, status int) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		answer := httptest.NewRecorder()
+		serve(answer, r)
+		if answer.Code != http.StatusOK {
+			w.WriteHeader(status)
+		}
+	}
+}
+
+func TestAServerErrorCountsAsARefusalOnlyIfItRepeats(t *testing.T) {
+	for _, status := range []int{http.StatusBadGateway, http.StatusServiceUnavailable} {
+		onLine(t, fmt.Sprint(status), func(l *line) {
+			requests := 0
+			l.serve = func(w http.ResponseWriter, _ *http.Request) { // one proxy is down, and one has no route
+				requests++
+				if requests%2 == 0 {
+					w.WriteHeader(status)
+				}
+			}
+			l.expect(l.send(time.Minute, 1, 1<<20, 1))
+			l.serve = tersely(l.withoutPieces, status)
+			l.expect(l.send(time.Minute), 1, 1<<20, 1)
+		})
+	}
+}
+
+// A node that is stopping refuses pieces, too.
+func TestAMessageWaitsIfItsPiecesAreRefusedWithoutAReason(t *testing.T) {
+	onLine(t, "until an upgrade", func(l *line) {
+		l.limit = 3000
+		l.serve = tersely(l.withoutPieces, http.StatusBadRequest)
+		l.expect(l.send(time.Minute, 1, 100_000), 1)
+		if !strings.Contains(l.log.String(), "upgrade that node") {
+			l.t.Errorf("the log is %q", l.log)
+		}
+		l.serve = l.asOwnServer
+		l.expect(l.send(time.Minute), 100_000)
+	})
+}
+
 func TestAProxyThatLimitsTheRateLosesNothing(t *testing.T) {
 	for _, status := range []int{http.StatusTooManyRequests, http.StatusServiceUnavailable} {
 		onLine(t, fmt.Sprint(status), func(l *line) {
@@ -203,12 +245,14 @@ func TestAProxyThatLimitsTheRateLosesNothing(t *testing.T) {
 }
 
 func TestRequestsGrowOnALongFastLine(t *testing.T) {
-	p := newPace()
-	for range 20 {
-		p.accepted(p.size, 800*time.Millisecond+time.Duration(p.size), time.Second)
-	}
-	if p.size != packetSize {
-		t.Errorf("the size is %d", p.size)
+	for _, roundTrip := range []time.Duration{800 * time.Millisecond, 2 * time.Second} {
+		p := newPace()
+		for range 20 {
+			p.accepted(p.size, roundTrip+time.Duration(p.size), time.Second)
+		}
+		if p.size != packetSize {
+			t.Errorf("with a round trip of %v, the size is %d", roundTrip, p.size)
+		}
 	}
 }
 

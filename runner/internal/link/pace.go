@@ -37,7 +37,9 @@ func (p *pace) accepted(bytes int, took, limit time.Duration) {
 		p.roundTrip = min(cmp.Or(p.roundTrip, took), took)
 	}
 	took = max(0, took-p.roundTrip)
-	limit -= p.roundTrip
+	if p.roundTrip < limit { // otherwise no size meets the limit, and a small one only slows the link
+		limit -= p.roundTrip
+	}
 	grown := min(reach*bytes, max(min(2*p.size, p.safeSize), p.size+p.size/16))
 	inTime := float64(bytes) * float64(limit/2) / float64(took+1)
 	p.size = max(p.size, int(min(inTime, float64(grown), packetSize)))

@@ -156,6 +156,10 @@ func (r *route) sendWhole(ctx context.Context, packet []byte, toPiece response) 
 		}
 	}
 	if !toPiece.knowsNoPieces() { // the peer behind a proxy can be down
+		if toPiece.status == http.StatusBadRequest && r.refusesProbe {
+			r.log().PrintOnce(r.address, "the messages to agent %d wait behind one that is too large for a request, and whose pieces are refused: "+
+				"upgrade that node, or let its server answer with the text of the error of Node.Receive", r.to)
+		}
 		return toPiece
 	}
 	r.log().PrintOnce(r.address, "agent %d takes no large message in pieces: if it runs an earlier caulk, upgrade it", r.to)

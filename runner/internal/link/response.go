@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 
 	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/timers"
@@ -56,8 +55,8 @@ func (a response) isThrottled() bool {
 
 // isRefusal reports whether it can be a server's answer to an error of Node.Receive.
 func (a response) isRefusal() bool {
-	ofProxies := []int{http.StatusRequestTimeout, http.StatusBadGateway, http.StatusGatewayTimeout}
-	if a.isThrottled() || slices.Contains(ofProxies, a.status) {
+	isTimeout := a.status == http.StatusRequestTimeout || a.status == http.StatusGatewayTimeout
+	if a.isThrottled() || isTimeout {
 		return a.says("not written by caulk") // otherwise it is that of a proxy
 	}
 	return a.status >= http.StatusBadRequest
@@ -111,6 +110,9 @@ func (r *route) takeEmptyResponse(ctx context.Context) error {
 	toProbe, err := r.request(ctx, []byte(probe))
 	if toProbe.isThrottled() { // each probe follows its packet at once
 		timers.Sleep(ctx, MaxPause, nil)
+		toProbe, err = r.request(ctx, []byte(probe))
+	}
+	if toProbe.status >= http.StatusInternalServerError { // a refusal repeats, unlike a passing fault
 		toProbe, err = r.request(ctx, []byte(probe))
 	}
 	hasRefusedBefore := r.refusesProbe
