@@ -99,6 +99,14 @@ func TestWhoCanSeeALateEnd(t *testing.T) {
 	anyStep := model.EveryStep("any", func(before, after model.View) error {
 		return errorIf(model.StateOf[int](before, 1)+model.StateOf[int](after, 2) < 0)
 	})
+	isTold := func(id model.ID) func(model.View) bool {
+		return func(v model.View) bool { return model.StateOf[int](v, id) > 0 }
+	}
+	areCalm := func(v model.View) bool { return model.StateOf[int](v, 1)+model.StateOf[int](v, 2) >= 0 }
+	ofOne := model.EveryStep("any", func(_, after model.View) error { return errorIf(model.StateOf[int](after, 1) < 0) })
+	with := func(p model.Property) func(*model.System) {
+		return func(sys *model.System) { sys.Properties[0] = p }
+	}
 	for name, c := range map[string]struct {
 		disconnects int
 		change      func(*model.System)
@@ -111,10 +119,19 @@ func TestWhoCanSeeALateEnd(t *testing.T) {
 		"the network": {1, func(sys *model.System) {
 			sys.Properties[0] = always(func(v model.View) bool { return len(v.InFlight()) < 3 })
 		}, true},
-		"changes":               {1, func(sys *model.System) { sys.Properties[0] = anyChange }, false},
-		"steps":                 {1, func(sys *model.System) { sys.Properties[0] = anyStep }, true},
-		"steps without a break": {0, func(sys *model.System) { sys.Properties[0] = anyStep }, false},
-		"an observer":           {1, func(sys *model.System) { sys.Observer = model.Observe(0, func(int, model.Event) int { return 1 }) }, true},
+		"changes":                  {1, func(sys *model.System) { sys.Properties[0] = anyChange }, false},
+		"steps":                    {1, func(sys *model.System) { sys.Properties[0] = anyStep }, true},
+		"steps without a break":    {0, func(sys *model.System) { sys.Properties[0] = anyStep }, false},
+		"steps of one agent":       {1, with(ofOne), false},
+		"those, under a condition": {1, with(ofOne.When(isTold(2))), true},
+		"a goal of the same agent": {1, with(model.LeadsTo("any", isTold(1), isTold(1))), false},
+		"a goal of another agent":  {1, with(model.LeadsTo("any", isTold(2), func(v model.View) bool { return model.StateOf[int](v, 1) >= 0 })), true},
+		"a goal without a trigger": {1, with(model.AlwaysEventually("any", areCalm)), false},
+		"steps without a message": {1, func(sys *model.System) {
+			sys.Agents[0] = model.Of(mourner{})
+			sys.Properties[0] = anyStep
+		}, false},
+		"an observer": {1, func(sys *model.System) { sys.Observer = model.Observe(0, func(int, model.Event) int { return 1 }) }, true},
 	} {
 		sys := connectedPair(model.Of(mourner{}), c.disconnects)
 		sys.Agents = slices.Insert(sys.Agents, 0, model.Of(mourner{[]model.ID{2, 3}}))

@@ -38,7 +38,7 @@ type evaluation struct {
 	inVain   int  // the reads that do not count: those of the condition, and those that have found nothing to check
 	hasRead  bool
 
-	readAgents uint64 // see Looks
+	readAgents, whenAgents uint64 // see Looks
 
 	// Its methods as functions.
 	where   func() call.Site
@@ -97,6 +97,7 @@ func (e *evaluation) reset(p *model.Property, f, g *global.State) {
 	e.loops = e.loops[:0]
 	e.hasRead = false
 	e.readAgents = 0
+	e.whenAgents = 0
 }
 
 // isDecisive reports whether one such answer decides the verdict of a property.
@@ -178,9 +179,11 @@ func (v provingView) Copy() model.View {
 	return v.e.caller.Prober.View(v.View)
 }
 
-// State records the agent, unless only the condition of the property reads it.
+// State records the agent.
 func (v provingView) State(id model.ID) any {
-	if !v.e.isInWhen {
+	if v.e.isInWhen {
+		v.e.whenAgents |= bitOf(id)
+	} else {
 		v.e.readAgents |= bitOf(id)
 	}
 	return v.View.State(id)

@@ -34,7 +34,7 @@ func (s *Search) Evidence() Evidence {
 	e := s.EvidenceSoFar()
 	e.Expired, e.sentByTimers = s.expiredTimers()
 	s.AddRemarks(&e.Rollout)
-	e.Notices.ComparesMoves = e.Notices.HasRun && s.comparesMoves(&e)
+	e.Notices.SeesOrder = e.Notices.HasRun && s.seesOrder(&e)
 	return e
 }
 

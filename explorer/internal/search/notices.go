@@ -13,21 +13,22 @@ type Notices struct {
 	HasEffect bool                 // it has done something, or the observer has seen it
 	Used      map[[2]model.ID]bool // the connections with a message; the lower ID is first
 
-	// ComparesMoves says that a property of moves has read several agents, other than each by itself.
-	ComparesMoves bool
+	// SeesOrder says that a property can tell in which order two agents have made their steps: it
+	// relates a state to a later one, and has read several agents, other than each by itself.
+	SeesOrder bool
 }
 
 func (n *Notices) add(other Notices) {
 	n.HasRun = n.HasRun || other.HasRun
 	n.HasEffect = n.HasEffect || other.HasEffect
-	n.ComparesMoves = n.ComparesMoves || other.ComparesMoves
+	n.SeesOrder = n.SeesOrder || other.SeesOrder
 	if n.Used == nil && other.Used != nil {
 		n.Used = map[[2]model.ID]bool{}
 	}
 	maps.Copy(n.Used, other.Used)
 }
 
-// noticesSoFar leaves out ComparesMoves, which calls user code.
+// noticesSoFar leaves out SeesOrder, which calls user code.
 func (s *Search) noticesSoFar() (n Notices) {
 	if s.Sys.Connections == nil {
 		return n
@@ -42,11 +43,16 @@ func (s *Search) noticesSoFar() (n Notices) {
 	return n
 }
 
-func (s *Search) comparesMoves(e *Evidence) bool {
+func (s *Search) seesOrder(e *Evidence) bool {
 	for i := range s.Checker.Properties {
 		p := &s.Checker.Properties[i]
-		readsSeveral := bits.OnesCount64(e.Properties[p.Name].ReadAgents) > 1
-		if p.Kind == model.KindStep && readsSeveral && !s.Checker.IsEachChange(i, &s.Starts[0]) {
+		looks := e.Properties[p.Name]
+		if bits.OnesCount64(looks.ReadAgents|looks.WhenAgents) < 2 {
+			continue
+		}
+		comparesMoves := p.Kind == model.KindStep && !s.Checker.IsEachChange(i, &s.Starts[0])
+		hasTrigger := p.Kind == model.KindLeadsTo && looks.WhenAgents != 0 // AlwaysEventually has none
+		if comparesMoves || hasTrigger {
 			return true
 		}
 	}

@@ -57,13 +57,13 @@ func (j *judge) witnessOfLateEnds() string {
 	sys, seen := j.sys, j.Evidence.Notices
 	observed := slices.DeleteFunc(sys.Population(), func(id model.ID) bool { return sys.Observer == nil || !sys.Observer.Sees(id) })
 	switch {
-	case !seen.HasEffect:
+	case !seen.HasEffect, len(seen.Used) == 0:
 	case sys.HasCountdowns():
 		return "a countdown"
 	case len(observed) > 1:
 		return "the observer"
-	case seen.ComparesMoves:
-		return "a property of moves"
+	case seen.SeesOrder:
+		return "a property that sees the order of steps"
 	case slices.ContainsFunc(j.checked, func(p model.Property) bool { return j.found.Properties[p.Name].ReadsNetwork }):
 		return "a property that reads the messages in flight"
 	case canBreak(sys, 1) && sharesStandIn(sys, seen.Used):
