@@ -84,7 +84,7 @@ func (r *Reports) Exceed(b model.Budget, what, flags string) {
 	search := flags
 	switch {
 	case r.Explore != "":
-		search = r.Explore + " " + flags
+		search = strings.Join(withoutFlags(strings.Split(r.Explore, " "), strings.Fields(flags)), " ") + " " + flags
 	case smaller.IsAsMade(r.System):
 		search = "explore " + trace.CommandLine(withoutFlags(searchFlags(r.System), strings.Fields(flags))...) + " " + flags
 	}
@@ -94,13 +94,14 @@ func (r *Reports) Exceed(b model.Budget, what, flags string) {
 // withoutFlags returns the words of a command line without the flags that other words set, and
 // without their values.
 func withoutFlags(words, others []string) (rest []string) {
-	isReplaced := false
-	for _, word := range words {
-		if strings.HasPrefix(word, "--") {
-			isReplaced = slices.Contains(others, word)
-		}
-		if !isReplaced {
-			rest = append(rest, word)
+	for i := 0; i < len(words); i++ {
+		name, _, isJoined := strings.Cut(words[i], "=")
+		isReplaced := strings.HasPrefix(name, "--") && slices.Contains(others, name)
+		switch {
+		case !isReplaced:
+			rest = append(rest, words[i])
+		case !isJoined && name != "--lossy": // all other flags of faults have a value
+			i++
 		}
 	}
 	return rest

@@ -83,3 +83,14 @@ func TestTheAdviceHasEachFlagOnce(t *testing.T) {
 		t.Errorf("the report is %q", got)
 	}
 }
+
+func TestTheAdviceReplacesTheFlagsOfAGivenCommand(t *testing.T) {
+	const flags = "--lossy and without --max-drops"
+	for _, command := range []string{"x --max-drops 1 'a  b' 2", "x --lossy 'a  b' --max-drops=1 2"} {
+		r := Reports{System: &model.System{}, Explore: command, Log: nodelog.New(func(string) {}, nil)}
+		r.Exceed(model.Drops, "a second loss", flags)
+		if got := r.List()[0]; !strings.HasSuffix(got, "with x 'a  b' 2 "+flags) {
+			t.Errorf("the report is %q", got)
+		}
+	}
+}
