@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/cli/internal/goflags"
+	"github.com/caulk-go/caulk/internal/sys/goflags"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
-	"github.com/caulk-go/caulk/cli/internal/goflags"
+	"github.com/caulk-go/caulk/internal/sys/goflags"
 )
 
 // workspace is a temporary go.work with the user's modules. In a workspace, the go command finds what caulk

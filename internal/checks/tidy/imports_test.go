@@ -34,6 +34,7 @@ var inward = []string{
 	"internal/sys/deadline",
 	"internal/sys/memory",
 	"internal/sys/pace",
+	"internal/sys/goflags",
 	"internal/sys/sweeps",
 	"internal/call",
 	"live",

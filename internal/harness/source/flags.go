@@ -7,6 +7,8 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+
+	"github.com/caulk-go/caulk/internal/sys/goflags"
 )
 
 // A command that repeats a test must build the same code. A program records its build tags, but not
@@ -66,10 +68,8 @@ func buildTags() string {
 // givenFlags returns the user's build flags other than -tags, each as one word.
 func givenFlags() (flags []string) {
 	// The rest of GOFLAGS is usually a setting of the machine, which the next command has anyway.
-	for _, flag := range selectFlags(strings.Fields(os.Getenv("GOFLAGS"))) {
-		if strings.HasPrefix(flag, "-modfile=") {
-			flags = append(flags, flag)
-		}
+	for _, file := range goflags.Values(os.Getenv("GOFLAGS"), "modfile") {
+		flags = append(flags, "-modfile="+file)
 	}
 	lines, isSet := os.LookupEnv(flagsVariable)
 	args := strings.Split(lines, "\n")

@@ -18,6 +18,7 @@ func TestCommandsKeepBuildFlags(t *testing.T) {
 		{"", "-mod=mod|.|-args|-race", "", ""}, // caulk has no vendor folder
 		{"", "-ldflags|-X a.b=c|--|-race", "-ldflags=-X a.b=c", `"-ldflags=-X a.b=c"`},
 		{"", `-ldflags=-X "a.b=c d"`, `-ldflags=-X "a.b=c d"`, `'-ldflags=-X "a.b=c d"'`},
+		{`"-modfile=a b.mod"`, ".", "-modfile=a b.mod", `"-modfile=a b.mod"`},
 		{"-mod=mod -modfile=old.mod", ".", "-modfile=old.mod", "-modfile=old.mod"},
 	} {
 		name, value, _ := strings.Cut(FlagsSetting(strings.Split(c.args, "|")), "=")
