@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/model"
 )
 
 // maxPhases leaves room for the boxes "crashed" and "down" among twelve.
@@ -86,6 +87,8 @@ func candidatesOf(f story.Field) []candidate {
 		return []candidate{{from, "not " + subject, flag}}
 	case f.Kind == canonical.Bool:
 		return []candidate{{from, subject, flag}}
+	case f.Kind == canonical.Constant && f.Zero && f.Text == model.Countdown(0).String():
+		value = candidate{from, f.Text, presence} // a countdown has names, but is only set or not
 	case f.Kind == canonical.Constant, f.Kind == canonical.String && isNamed:
 		value = candidate{from, cmp.Or(unquoted(f.Text), value.phase), name}
 	case f.Kind == canonical.Interface && f.Zero:

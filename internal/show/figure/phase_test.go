@@ -46,6 +46,7 @@ type account struct {
 	Cases        any
 	Timer        reading
 	Step         int
+	Retry        model.Countdown
 }
 
 type colour string
@@ -75,6 +76,11 @@ func TestPhases(t *testing.T) {
 	checkPhases(t, []account{{Value: "apple"}, {Value: "pear", Timer: reading{1}, Waits: true}}, field+"Waits", "Waits", "not Waits")
 	checkPhases(t, []account{{Cases: idle{}}, {Cases: busy{1}, Waits: true}, {Cases: &busy{2}}}, field+"Cases", "busy", "idle")
 	checkPhases(t, []phased{{"follower"}, {"leader"}}, "phases from the method Phase", "own")
+
+	waiting := account{Waits: true}
+	waiting.Retry.Start()
+	checkPhases(t, []account{{}, waiting}, field+"Waits", "Waits", "not Waits")
+	checkPhases(t, []account{{Waits: true}, waiting}, field+"Retry", "running", "stopped")
 
 	var many []account
 	for step := range maxPhases + 1 {
