@@ -204,11 +204,14 @@ func (s *sourceMap) lastHandler(path []trace.Step) position {
 	return s.position([]uintptr{reflect.ValueOf(s.algorithm.Make).Pointer(), reflect.ValueOf(model.IDs).Pointer()})
 }
 
-// position returns the position of the first function that is not generated.
+// livePrefix begins the names of the handlers that package live makes of a user's adapter.
+const livePrefix = "github.com/caulk-go/caulk/live."
+
+// position returns the position of the first function that is neither generated nor of live.
 func (s *sourceMap) position(entries []uintptr) position {
 	for _, pc := range entries {
 		f := runtime.FuncForPC(pc)
-		if f == nil {
+		if f == nil || strings.HasPrefix(f.Name(), livePrefix) {
 			continue
 		}
 		if file, line := f.FileLine(pc); !strings.HasPrefix(file, "<") && line > 0 {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/live"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -34,5 +35,25 @@ func TestSARIFStaysWithinTheLimitsOfGitHub(t *testing.T) {
 		if got := strings.Count(log.String(), text); got != want {
 			t.Errorf("%s occurs %d times, want %d", text, got, want)
 		}
+	}
+}
+
+func TestSARIFOfALibraryPointsAtTheUsersCode(t *testing.T) {
+	a := model.Algorithm{Make: func(model.Config) model.System {
+		nodes := live.New(live.Adapter[int, int]{
+			New:     func(model.ID, []model.ID) *int { return new(0) },
+			Receive: func(*int, model.Message[int], live.Send[int]) {},
+			Actions: []live.Action[int, int]{{Name: "tick", Do: func(*int, live.Send[int]) {}}},
+		})
+		return model.System{Agents: nodes.Agents(1)}
+	}}
+	path := []trace.Step{{Move: "deliver", To: 1}, {Move: "tick", To: 1}}
+	r := &explorer.Report{Violation: &explorer.Violation{Property: NoPanic, Path: path}}
+	var log strings.Builder
+	if err := SARIF(&log, r, new(a.Make(model.Config{})), &a); err != nil {
+		t.Fatal(err)
+	}
+	if strings.Contains(log.String(), "live/") || !strings.Contains(log.String(), "sarif_test.go") {
+		t.Errorf("the log is %s", &log)
 	}
 }
