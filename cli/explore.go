@@ -138,7 +138,7 @@ func (agentsSubject) Search(c *command.Call, sys *model.System, o explorer.Optio
 	}
 	advice := ""
 	if c.Has("effort") && o.Effort == 0 && o.Search == explorer.BFS && !c.IsSet("resume", "processes", "machines") {
-		advice = "With --effort 1, caulk gives the best answer that it can get in 15 to 30 s."
+		advice = "With --effort 1, caulk gives the best answer that it can get for a fixed amount of work."
 	}
 	meter := showProgress(c, &o, advice)
 	defer meter.Clear()

@@ -113,5 +113,5 @@ func timeoutMessage(limit time.Duration) string {
 Use fewer agents, requests or faults; for a library, also see live.Settled.
 Is there a counter that grows for ever, or a message that is sent again and again? Make
 the system finite, or bound the search with Depth, MaxStates, MaxTime or MaxMemory in Case.Options.
-With Effort: 1 there, caulk gives the best answer that it can get in 15 to 30 s.`, limit.Round(time.Millisecond))
+With Effort: 1 there, caulk gives the best answer that it can get for a fixed amount of work.`, limit.Round(time.Millisecond))
 }

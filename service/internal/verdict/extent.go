@@ -164,7 +164,7 @@ func sizeNotes(t *setup.Test, r *Verdict) []string {
 }
 
 // EffortAdvice is for a search without an effort that is too large.
-const EffortAdvice = "for an answer in 15 to 30 s, add the line \"Effort: 1,\" to the service.Test"
+const EffortAdvice = "for an answer after a fixed amount of work, add the line \"Effort: 1,\" to the service.Test"
 
 // nextStep returns the line with the one step that helps most after an incomplete search.
 func nextStep(t *setup.Test, r *Verdict) []string {
