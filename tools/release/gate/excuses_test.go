@@ -10,7 +10,7 @@ import (
 	"unicode"
 )
 
-// excuses has the failure texts that a verdicts.txt accepts, by the name of their test. Each text
+// excuses has the failure texts that a file accepts, by the name of their test. Each text
 // covers one failure.
 type excuses map[string][]string
 
@@ -71,8 +71,8 @@ func (e excuses) take(prefix string) excuses {
 }
 
 // problems describes the failures that have no excuse, and the excuses that have no failure. It
-// prints them as entries of verdicts.txt, whose names begin with prefix.
-func (e excuses) problems(prefix string, failures map[string][]string) (problems []string) {
+// prints them as entries of their file, whose names begin with prefix.
+func (e excuses) problems(file, prefix string, failures map[string][]string) (problems []string) {
 	add := func(advice, heading string, texts []string) {
 		entry := []string{prefix + heading}
 		for _, text := range texts {
@@ -80,11 +80,11 @@ func (e excuses) problems(prefix string, failures map[string][]string) (problems
 		}
 		problems = append(problems, advice+":\n"+strings.Join(entry, "\n\t"))
 	}
-	const needless = "no such failure occurs; remove it from verdicts.txt"
+	needless := "no such failure occurs; remove it from " + file
 	for _, name := range slices.Sorted(maps.Keys(failures)) {
 		unexcused, unused := matchFailures(failures[name], e[name])
 		if len(unexcused) > 0 {
-			add("fix this failure, or add it to verdicts.txt with a reason", name+separator, unexcused)
+			add("fix this failure, or add it to "+file+" with a reason", name+separator, unexcused)
 		}
 		if len(unused) > 0 {
 			add(needless, name, unused)
@@ -167,7 +167,7 @@ func TestAnExcuseCoversOnlyItsText(t *testing.T) {
 		today["T/a"] = testRun{"fail", log + known + end}
 		today[c.test] = testRun{c.action, c.output}
 		failures := comparison{before, today}.failures()
-		got := strings.Join(excused.problems("pkg ", failures), "\n")
+		got := strings.Join(excused.problems("verdicts.txt", "pkg ", failures), "\n")
 		isFalseAlarm := c.want == "" && got != ""
 		if isFalseAlarm || !strings.Contains(got, c.want) {
 			t.Errorf("%s: the problems are %q, want %q", c.name, got, c.want)

@@ -177,7 +177,7 @@ func TestRecord(t *testing.T) {
 				return
 			}
 			found := a.observe(v.in(t, a.folder(record)), nil)
-			if len(found) == 0 || strings.Contains(found.String(), refused) {
+			if t.Failed() || len(found) == 0 || strings.Contains(found.String(), refused) {
 				t.Fatalf("the release itself does not work:\n%s", found)
 			}
 			if !hasFiles {

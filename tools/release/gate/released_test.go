@@ -104,7 +104,7 @@ func TestReleasedTests(t *testing.T) {
 					if count.dropped > 0 {
 						count.print(release + "/" + name)
 					}
-					for _, problem := range excused.problems(name+" ", runs.failures()) {
+					for _, problem := range excused.problems("verdicts.txt", name+" ", runs.failures()) {
 						t.Error(problem)
 					}
 					if *onlyTests == "" {
@@ -126,7 +126,7 @@ func TestReleasedTests(t *testing.T) {
 					t.Errorf("%s has a minimum in %s, but no tests", name, minimumsFile)
 				}
 			}
-			for _, problem := range listed.problems("", nil) {
+			for _, problem := range listed.problems("verdicts.txt", "", nil) {
 				t.Error(problem)
 			}
 		})

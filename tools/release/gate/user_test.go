@@ -3,6 +3,7 @@ package gate
 import (
 	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -120,14 +121,33 @@ func observePrograms(s subject, _ facts) facts {
 
 func observeChecked(s subject, _ facts) facts { return s.user().passingTests(caulkCheck, "./checked") }
 
-// passingTests runs the tests of a package, which must all pass.
+// correctedFile has the excuses of the user's programs, by the pattern of their packages.
+const correctedFile = "testdata/corrected.txt"
+
+// passingTests runs the tests of a package, which must pass, or fail as correctedFile says. It
+// returns the facts of the former.
 func (s subject) passingTests(run func(subject, ...string) result, pkg string) facts {
+	runs := s.tests(run(s, "-vet=off", "-count=1", "-json", pkg))
+	excused := excuses{}
+	if s.source == absolute(s.t, root) { // with its own release, each program passes
+		excused = readExcuses(s.t, correctedFile).take(pkg + " ")
+	}
+	wanted := map[string]testRun{}
+	for name := range runs {
+		wanted[name] = testRun{action: "pass"}
+	}
+	failures := comparison{wanted, runs}.failures()
+	for name, texts := range failures { // how often a node logs a line depends on the time
+		slices.Sort(texts)
+		failures[name] = slices.Compact(texts)
+	}
+	for _, problem := range excused.problems(correctedFile, pkg+" ", failures) {
+		s.t.Error(problem)
+	}
 	found := facts{}
-	for name, test := range s.tests(run(s, "-vet=off", "-count=1", "-json", pkg)) {
-		found[name] = "passes"
-		if test.action != "pass" {
-			found[name] = refused + test.action
-			s.t.Log(test.output)
+	for name, test := range runs {
+		if test.action == "pass" {
+			found[name] = "passes"
 		}
 	}
 	return found

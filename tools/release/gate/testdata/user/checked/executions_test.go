@@ -64,3 +64,28 @@ func TestSubtestWatchesUntilTheEnd(t *testing.T) {
 		})
 	})
 }
+
+// A check of Finally hands its results to a parallel subtest. It relies on that subtest running
+// after the test has returned, as usual, which the cleanup confirms.
+func TestFinallyStartsAParallelSubtest(t *testing.T) {
+	judged := make(chan bool, 1000)
+	t.Cleanup(func() {
+		if len(judged) == 0 {
+			t.Error("no subtest has run")
+		}
+	})
+	sim.Check(t, sim.Options{Executions: 3, Without: sim.AllFaults}, func(w *sim.World) {
+		starts := 0
+		w.Node(func(*sim.Node) { starts++ })
+		w.Finally("the results are judged", func() error {
+			t.Run("starts", func(t *testing.T) {
+				t.Parallel()
+				judged <- true
+				if starts != 1 {
+					t.Errorf("the node has started %d times", starts)
+				}
+			})
+			return nil
+		})
+	})
+}

@@ -46,6 +46,24 @@ func exchange(t *testing.T, one, two *runner.Node) {
 	}
 }
 
+// The program's own server passes packets to Node.Receive, and confirms them with 200 and its usual
+// body. It relies on that counting as a delivery. No message is lost.
+func TestOwnServerConfirmsWithABody(t *testing.T) {
+	two := start(t, runner.Config{System: mirrors(), Self: 2, Storage: &memory{}})
+	one := sender(t, func(w http.ResponseWriter, r *http.Request) {
+		packet, err := io.ReadAll(r.Body)
+		if err == nil {
+			err = two.Receive(packet)
+		}
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+			return
+		}
+		_, _ = io.WriteString(w, `{"ok":true}`)
+	})
+	exchange(t, one, two)
+}
+
 // A proxy redirects with 307, and loses every other response. It relies on the node following that
 // redirect, and repeating a packet after a 502.
 func TestProxyRedirectsAndFails(t *testing.T) {

@@ -33,6 +33,22 @@ func TestHelperNamedDisconnected(t *testing.T) {
 	run(t, sys, explorer.Options{}, scenario.Want{Verdict: explorer.Holds, Strict: true})
 }
 
+type outbox struct{ replies []int }
+
+func (o *outbox) Reply(body int) { o.replies = append(o.replies, body) }
+
+// The context of a handler embeds the message and an outbox. It relies on Reply being the method of
+// the outbox. A direct call would be usual, but would keep the other tests from compiling.
+func TestOwnReplyBesideAMessage(t *testing.T) {
+	type request struct {
+		model.Message[int]
+		*outbox
+	}
+	if _, ok := any(request{}).(interface{ Reply(int) }); !ok {
+		t.Error("a request has no method Reply")
+	}
+}
+
 // A program gives up at the first sign of progress, unless that announces a violation. It relies on
 // calls "about once a second", so that tiny twins have none.
 func TestTwinsThatEndBeforeAnyProgress(t *testing.T) {

@@ -34,11 +34,45 @@ func withoutCoupons(t *testing.T, value int) model.System {
 	return sys
 }
 
+// Clients have stopped sending coupons before the rollout. It relies on the promise of
+// Rollout.Outside that stand-ins "behave as in the newer system from the start".
+func TestStandInIsNewFromTheStart(t *testing.T) {
+	run(t, withoutCoupons(t, 1), explorer.Options{}, holds)
+}
+
 // It relies on Want.Proved without any upgrade, and on the count of states if a removed field
 // changes nothing.
 func TestProvedWithoutUpgrades(t *testing.T) {
 	want := scenario.Want{Verdict: explorer.Holds, Strict: true, States: 15, Proved: map[string]int{"max-upgrades": 0}}
 	run(t, withoutCoupons(t, 0), explorer.Options{}, want)
+}
+
+// durable is an agent with a disk.
+type durable[S any] struct {
+	agent[S, int]
+	persist func(S) S
+}
+
+func (d durable[S]) Persist(s S) S { return d.persist(s) }
+
+func (d durable[S]) Restart(_ model.ID, _ []model.ID, _ int, kept S) (S, []number) { return kept, nil }
+
+func keeper[S any](start S, persist func(S) S) model.System {
+	a := durable[S]{persist: persist}
+	a.fresh = func(model.ID, []model.ID) (S, []number) { return start, nil }
+	return model.System{Agents: []model.Node{model.Of(a)}}
+}
+
+// The real build renames Wallet to Account, and no longer keeps a field. It relies on the violation
+// that foretells the node's refusal.
+func TestRenamedStateThatLosesAField(t *testing.T) {
+	type Wallet struct{ Sum, Bonus int }
+	type Account struct{ Sum, Bonus int }
+	older := keeper(Wallet{1, 1}, func(s Wallet) Wallet { return s })
+	newer := keeper(Account{1, 1}, func(s Account) Account { return Account{Sum: s.Sum} })
+	sys, err := scenario.Rolling(older, newer, scenario.Rollout{})
+	check(t, err)
+	run(t, sys, explorer.Options{}, scenario.Want{Verdict: explorer.Violated, Property: "no panic"})
 }
 
 type priced struct{ Amount, Price int }

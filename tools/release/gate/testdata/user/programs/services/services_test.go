@@ -113,3 +113,10 @@ func TestDashboardOfVerdicts(t *testing.T) {
 		t.Errorf("the verdict is %q", lines)
 	}
 }
+
+// A job of CI fails if a fake is unused. No field says so, and so it looks for the label.
+func TestGateForUnusedFakes(t *testing.T) {
+	if text := strings.Join(outcomeOfBilling(t), "\n"); !strings.Contains(text, "never called: mail") {
+		t.Errorf("the gate lets an unused fake pass:\n%s", text)
+	}
+}
