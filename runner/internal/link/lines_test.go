@@ -196,12 +196,12 @@ func tersely(serve http.HandlerFunc, status int) http.HandlerFunc {
 }
 
 func TestAServerErrorCountsAsARefusalOnlyIfItRepeats(t *testing.T) {
-	for _, status := range []int{http.StatusBadGateway, http.StatusServiceUnavailable} {
+	for proxies, status := range map[int]int{2: http.StatusServiceUnavailable, 3: http.StatusBadGateway, 8: http.StatusInternalServerError} {
 		onLine(t, fmt.Sprint(status), func(l *line) {
 			requests := 0
-			l.serve = func(w http.ResponseWriter, _ *http.Request) { // one proxy is down, and one has no route
+			l.serve = func(w http.ResponseWriter, _ *http.Request) { // one has no route, and the others are down
 				requests++
-				if requests%2 == 0 {
+				if requests%proxies != 1 {
 					w.WriteHeader(status)
 				}
 			}
@@ -227,14 +227,14 @@ func TestAMessageWaitsIfItsPiecesAreRefusedWithoutAReason(t *testing.T) {
 }
 
 func TestAProxyThatLimitsTheRateLosesNothing(t *testing.T) {
-	for _, status := range []int{http.StatusTooManyRequests, http.StatusServiceUnavailable} {
-		onLine(t, fmt.Sprint(status), func(l *line) {
+	for _, c := range []struct{ throttling, refusal int }{{429, 400}, {503, 400}, {429, 500}} {
+		onLine(t, fmt.Sprint(c), func(l *line) {
 			limiter, hasRoute := rate.NewLimiter(10, 1), false
 			l.serve = func(w http.ResponseWriter, r *http.Request) {
 				if !limiter.Allow() {
-					http.Error(w, "<html></html>", status)
+					http.Error(w, "<html></html>", c.throttling)
 				} else if hasRoute {
-					l.asOwnServer(w, r)
+					tersely(l.asOwnServer, c.refusal)(w, r)
 				}
 			}
 			l.expect(l.send(time.Minute, 1, 1<<20, 1))

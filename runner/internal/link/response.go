@@ -57,9 +57,14 @@ func (a response) isThrottled() bool {
 func (a response) isRefusal() bool {
 	isTimeout := a.status == http.StatusRequestTimeout || a.status == http.StatusGatewayTimeout
 	if a.isThrottled() || isTimeout {
-		return a.says("not written by caulk") // otherwise it is that of a proxy
+		return a.says(probeError) // otherwise it is that of a proxy
 	}
 	return a.status >= http.StatusBadRequest
+}
+
+// isDoubtfulRefusal reports whether it can as well be that of a balancer whose backend is down.
+func (a response) isDoubtfulRefusal() bool {
+	return a.isRefusal() && a.status >= http.StatusInternalServerError && !a.says(probeError)
 }
 
 // asksAgain reports whether a node that runs cannot take a packet now.
@@ -103,19 +108,22 @@ func (r *route) logOtherServer(status int) {
 // probe has the shape of a packet without messages, but Node.Receive refuses it in every release.
 const probe = "\x0bcaulk probe\x00\x00\x00"
 
+// probeError is a part of that refusal.
+const probeError = "not written by caulk"
+
+// A balancer can send the packets to a proxy without a route, and the probes to proxies that are
+// down. So the first doubtful refusal must repeat until so many proxies have had their turn.
+const mostProxies = 8
+
 // takeEmptyResponse decides on an empty 200. A release before v0.1.4 confirms a packet so, and so
 // does a user's server. But a proxy without a route answers so to anything. It can gain or lose the
 // route at any time, so the response counts only between two probes that were refused.
 func (r *route) takeEmptyResponse(ctx context.Context) error {
-	toProbe, err := r.request(ctx, []byte(probe))
-	if toProbe.isThrottled() { // each probe follows its packet at once
-		timers.Sleep(ctx, MaxPause, nil)
-		toProbe, err = r.request(ctx, []byte(probe))
-	}
-	if toProbe.status >= http.StatusInternalServerError { // a refusal repeats, unlike a passing fault
-		toProbe, err = r.request(ctx, []byte(probe))
-	}
 	hasRefusedBefore := r.refusesProbe
+	toProbe, err := r.sendProbe(ctx)
+	for count := 1; !hasRefusedBefore && toProbe.isDoubtfulRefusal() && count < mostProxies; count++ {
+		toProbe, err = r.sendProbe(ctx)
+	}
 	r.refusesProbe = toProbe.isRefusal()
 	if err == nil && !r.refusesProbe {
 		r.log().PrintOnce(r.address, "%s answers with an empty 200, even to an invalid packet, so the messages to agent %d wait: "+
@@ -129,4 +137,14 @@ func (r *route) takeEmptyResponse(ctx context.Context) error {
 		return errUnconfirmed // and not the probe's error, which can claim that nothing has arrived
 	}
 	return nil
+}
+
+// sendProbe tries once more after a limit of the rate, because a probe follows a request at once.
+func (r *route) sendProbe(ctx context.Context) (response, error) {
+	answer, err := r.request(ctx, []byte(probe))
+	if !answer.isThrottled() {
+		return answer, err
+	}
+	timers.Sleep(ctx, MaxPause, nil)
+	return r.request(ctx, []byte(probe))
 }
