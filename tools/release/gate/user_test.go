@@ -121,17 +121,17 @@ func observePrograms(s subject, _ facts) facts {
 
 func observeChecked(s subject, _ facts) facts { return s.user().passingTests(caulkCheck, "./checked") }
 
-// correctedFile has the excuses of the user's programs, by the pattern of their packages.
-const correctedFile = "testdata/corrected.txt"
+// correctedFile has the excuses of the user's programs, by the pattern of their packages. Each
+// checkout has its own.
+const correctedFile = "tools/release/gate/testdata/corrected.txt"
 
 // passingTests runs the tests of a package, which must pass, or fail as correctedFile says. It
 // returns the facts of the former.
 func (s subject) passingTests(run func(subject, ...string) result, pkg string) facts {
-	runs := s.tests(run(s, "-vet=off", "-count=1", "-json", pkg))
-	excused := excuses{}
-	if s.source == absolute(s.t, root) { // with its own release, each program passes
-		excused = readExcuses(s.t, correctedFile).take(pkg + " ")
-	}
+	r := run(s, "-vet=off", "-count=1", "-json", pkg)
+	runs := s.tests(r)
+	s.checkPackages(r)
+	excused := readExcuses(s.t, filepath.Join(s.source, correctedFile)).take(pkg + " ")
 	wanted := map[string]testRun{}
 	for name := range runs {
 		wanted[name] = testRun{action: "pass"}
@@ -151,6 +151,21 @@ func (s subject) passingTests(run func(subject, ...string) result, pkg string) f
 		}
 	}
 	return found
+}
+
+// checkPackages reports each package in the output of go test -json that fails without a test.
+func (s subject) checkPackages(r result) {
+	hasFailed := map[string]bool{}
+	for _, line := range lines(r.stdout) {
+		event := decode[struct{ Action, Package, Test string }](s.t, line)
+		if event.Action != "fail" {
+			continue
+		}
+		if event.Test == "" && !hasFailed[event.Package] {
+			s.t.Errorf("%s does not build, or fails outside of its tests", event.Package)
+		}
+		hasFailed[event.Package] = true
+	}
 }
 
 // testRun is what has become of a user's test.
