@@ -175,6 +175,22 @@ func TestAMessageMustFollowTheWrites(t *testing.T) {
 	wantIn(t, resultOf(t, sys, hasty, little), "differs from the model when it receives 1 from agent 2, crashes after")
 }
 
+// durable is a machine that stores its whole state at once.
+type durable struct{ machine }
+
+func (durable) Persist(s int) int                                             { return s }
+func (durable) Restart(_ model.ID, _ []model.ID, _ int, s int) (int, numbers) { return s, nil }
+
+func TestAPassSaysThatNoEventFollowsACrash(t *testing.T) {
+	agent := summing(func(int) int { return 1 })
+	sys := paying(model.Of(durable{agent}), 1, 0)
+	restarts(&sys)
+	node := changed(subjectOf(agent.create), func(a *adapter) {
+		a.interrupt = func(_ model.Move, writes int) ([]message, bool) { return nil, writes == 0 }
+	})
+	wantIn(t, resultOf(t, sys, node, little), "never tried: a wipe, an event after a crash between writes")
+}
+
 func readingOnly(mistake string, copy func(to *account, from account)) subject {
 	return changed(bankWith(mistake), func(a *adapter) {
 		read := a.read

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
@@ -91,6 +92,21 @@ func TestTheAdviceReplacesTheFlagsOfAGivenCommand(t *testing.T) {
 		r.Exceed(model.Drops, "a second loss", flags)
 		if got := r.List()[0]; !strings.HasSuffix(got, "with x 'a  b' 2 "+flags) {
 			t.Errorf("the report is %q", got)
+		}
+	}
+}
+
+// A wipe takes no time in a search, even with slow restarts.
+func TestALongAbsenceNeedsARestart(t *testing.T) {
+	for restarting, want := range map[model.ID]int{1: 1, 2: 0} {
+		agent := model.Of(quiet{})
+		sys := &model.System{Agents: []model.Node{agent, agent}, Wipe: []model.ID{2}, Restart: []model.ID{restarting}, SlowRestarts: true}
+		r := &Reports{System: sys, Self: 1, Log: nodelog.New(func(string) {}, nil)}
+		breaks := NewBreaks(r)
+		breaks.Silent(2, time.Second)
+		breaks.Restarted(2)
+		if len(r.List()) != want {
+			t.Errorf("if agent %d can restart, the reports are %q", restarting, r.List())
 		}
 	}
 }
