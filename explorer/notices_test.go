@@ -144,6 +144,56 @@ func TestWhoCanSeeALateEnd(t *testing.T) {
 	}
 }
 
+// watchdog tells agent 2 when it has lost agent 1.
+type watchdog struct{ mourner }
+
+func (watchdog) Disconnected(n int, b model.Break) (int, []model.Message[int]) {
+	if b.Peer != 1 || n > 0 {
+		return n, nil
+	}
+	return 1, model.Send(2, 2)
+}
+
+// stoic is a mourner that ignores its notices.
+type stoic struct{ mourner }
+
+func (stoic) Disconnected(n int, _ model.Break) (int, []model.Message[int]) { return n, nil }
+
+// The watchdog exchanges no message with agent 1, so the messages form no ring.
+func TestTheNewsOfACrashCanOvertakeAMessage(t *testing.T) {
+	crashes := func(id model.ID) func(*model.System) {
+		return func(sys *model.System) { sys.Crash = []model.ID{id} }
+	}
+	restarts := func(count int, isSlow bool) func(*model.System) {
+		return func(sys *model.System) {
+			sys.Restart, sys.SlowRestarts = []model.ID{1}, isSlow
+			sys.Budgets[model.Restarts] = count
+		}
+	}
+	for name, c := range map[string]struct {
+		receiver model.ID // of the message of agent 1
+		fault    func(*model.System)
+		canSee   bool
+	}{
+		"a crash":                   {2, crashes(1), true},
+		"a slow restart":            {2, restarts(1, true), true},
+		"a restart without a pause": {2, restarts(1, false), false},
+		"no budget for restarts":    {2, restarts(0, true), false},
+		"a crash without a watcher": {2, crashes(2), false},
+		"a message to the watcher":  {3, crashes(1), false},
+	} {
+		sys := connectedPair(model.Of(untouched{mourner{}}), 1)
+		sys.Agents[0] = model.Of(stoic{mourner{[]model.ID{c.receiver}}})
+		sys.Agents = append(sys.Agents, model.Of(watchdog{}))
+		c.fault(&sys)
+		r := explore(t, sys, explorer.Options{})
+		isLateEnd := func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatLateEnd }
+		if r.Verdict != explorer.Holds || slices.ContainsFunc(r.Caveats, isLateEnd) != c.canSee {
+			t.Errorf("%s: the verdict is %s, with the caveats %v", name, r.Verdict, r.Caveats)
+		}
+	}
+}
+
 func TestAllProversApplyWithoutFaultsAndClaimNone(t *testing.T) {
 	for _, prover := range []effort.Kind{effort.SymbolicSearch, effort.Skipping, effort.InOrder, effort.Sweep, effort.OnSet} {
 		sys := connectedPair(model.Of(touchy{}), 0)

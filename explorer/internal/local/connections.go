@@ -179,12 +179,21 @@ func (c *Connections) LosesSent(slots, states []uint32, message uint32) bool {
 	return e != nil && c.state(states, e.Agent).Listens && !c.isUp(e, slots, states)
 }
 
-// HasNotice reports whether a known move tells an agent of a break, and whether one has an effect.
-func (t *Table) HasNotice() (isTold, reacts bool) {
-	reacts = t.anyReceived(func(state uint32, tr *Transition) bool {
-		isTold = isTold || tr.Kind == model.Notice
-		hasEffect := tr.Next != state || len(tr.Sent) > 0 || tr.Timing.Started != 0 || tr.Number != Unseen
-		return tr.Kind == model.Notice && hasEffect
-	})
-	return isTold, reacts
+// KnownNotices calls f for each known move that tells an agent of a break.
+func (t *Table) KnownNotices(f func(agent, peer model.ID, hasEffect bool)) {
+	for a := range t.Agents {
+		for state := range t.Agents[a].States {
+			t.Agents[a].States[state].Received(func(message uint32, moves []Transition) {
+				for i := range moves {
+					tr := &moves[i]
+					if tr.Kind != model.Notice {
+						continue
+					}
+					isSeen := tr.Number != Unseen
+					hasEffect := tr.Next != uint32(state) || len(tr.Sent) > 0 || tr.Timing.Started != 0 || isSeen
+					f(model.ID(a+1), t.Messages[message].From, hasEffect)
+				}
+			})
+		}
+	}
 }

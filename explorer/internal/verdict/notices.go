@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/agent/audit"
+	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -41,9 +43,14 @@ func (j *judge) checkNotices() {
 		j.Notes = append(j.Notes, note)
 		return
 	}
-	if witness := j.witnessOfLateEnds(); witness != "" {
-		j.add(LateEnd, "", "a real node can still receive or lose a message after its peer was told of the break, which no search tries, and %s can show that: "+
-			"accept this if nothing relies on a notice to fence off the peer", witness)
+	const cure = "accept this if nothing relies on a notice to fence off the peer"
+	witness := j.witnessOfLateEnds()
+	switch {
+	case witness != "":
+		j.add(LateEnd, "", "a real node can still receive or lose a message after its peer was told of the break, which no search tries, and %s can show that: %s",
+			witness, cure)
+	case canOvertakeCrash(j.sys, j.Evidence.Notices):
+		j.add(LateEnd, "", "a real node can hear from a third that a peer is down, and then still receive a message of that peer, which no search tries: %s", cure)
 	}
 }
 
@@ -57,7 +64,7 @@ func (j *judge) witnessOfLateEnds() string {
 	sys, seen := j.sys, j.Evidence.Notices
 	observed := slices.DeleteFunc(sys.Population(), func(id model.ID) bool { return sys.Observer == nil || !sys.Observer.Sees(id) })
 	switch {
-	case !seen.HasEffect, len(seen.Used) == 0:
+	case len(seen.Watched) == 0, len(seen.Used) == 0:
 	case sys.HasCountdowns():
 		return "a countdown"
 	case len(observed) > 1:
@@ -68,7 +75,7 @@ func (j *judge) witnessOfLateEnds() string {
 		return "a property that reads the messages in flight"
 	case canBreak(sys, 1) && sharesStandIn(sys, seen.Used):
 		return "a stand-in that both use"
-	case canBreak(sys, 2) && hasRing(seen.Used, len(sys.Agents)):
+	case canBreak(sys, 2) && hasRing(seen.Used):
 		return "a second break"
 	}
 	return ""
@@ -101,19 +108,45 @@ func sharesStandIn(sys *model.System, connections map[[2]model.ID]bool) bool {
 	return false
 }
 
-// hasRing reports whether some connections form a cycle.
-func hasRing(connections map[[2]model.ID]bool, agents int) bool {
-	groups := model.IDs(agents)
-	for ends := range connections { //tidy:unordered a cycle is closed in every order
-		a, b := groups[ends[0]-1], groups[ends[1]-1]
-		if a == b {
+// canOvertakeCrash reports whether an agent reacts to the silence of a peer, and can pass that on
+// to another agent with which the peer exchanges messages. The news of a restart breaks all
+// connections of that peer, but a timeout breaks only one.
+func canOvertakeCrash(sys *model.System, seen search.Notices) bool {
+	restarts, isLimited := sys.Budgets[model.Restarts]
+	hasRestarts := !isLimited || restarts > 0
+	for ends := range seen.Watched { //tidy:unordered any one suffices
+		peer := ends[1]
+		restartsSlowly := hasRestarts && unchecked.AllowsSlowRestart(sys, peer)
+		canBeSilent := restartsSlowly || unchecked.AllowsCrash(sys, peer)
+		if canBeSilent && hasDetour(seen.Used, ends) {
 			return true
-		}
-		for i := range groups {
-			if groups[i] == b {
-				groups[i] = a
-			}
 		}
 	}
 	return false
+}
+
+// hasRing reports whether some connections form a cycle.
+func hasRing(connections map[[2]model.ID]bool) bool {
+	for ends := range connections { //tidy:unordered any one suffices
+		if hasDetour(connections, ends) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasDetour reports whether connections join two agents by way of others.
+func hasDetour(connections map[[2]model.ID]bool, ends [2]model.ID) bool {
+	direct := [2]model.ID{min(ends[0], ends[1]), max(ends[0], ends[1])}
+	reached := map[model.ID]bool{ends[0]: true}
+	for before := 0; len(reached) > before; {
+		before = len(reached)
+		for c := range connections { //tidy:unordered it runs until nothing is added
+			if c != direct && reached[c[0]] != reached[c[1]] {
+				reached[c[0]] = true
+				reached[c[1]] = true
+			}
+		}
+	}
+	return reached[ends[1]]
 }
