@@ -24,7 +24,6 @@ import (
 // checker has all that a check needs.
 type checker struct {
 	*comparer
-	replayer replayer
 	agents   []model.ID // that are tested
 	effort   float64
 	progress func() // is called after each walk
@@ -41,7 +40,6 @@ func newChecker(t test) (*checker, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.replayer = replayer{stepper.With(caller, t.sys, call.DefaultLimit), caller}
 	c.agents, err = t.agents()
 	if err := cmp.Or(refusal(t.sys), err); err != nil {
 		return nil, err
@@ -52,8 +50,9 @@ func newChecker(t test) (*checker, error) {
 	}
 	c.comparer = &comparer{
 		table: table, reader: newReader(t.subject.state), subject: t.subject,
-		bubbles: bubbles{t: t.T, limit: call.DefaultLimit},
-		command: func(s sequence) string { return t.Command(wordOf(s).String()) },
+		replayer: replayer{stepper.With(caller, t.sys, call.DefaultLimit), caller},
+		bubbles:  bubbles{t: t.T, limit: call.DefaultLimit},
+		command:  func(s sequence) string { return t.Command(wordOf(s).String()) },
 	}
 	return c, showLabels()
 }

@@ -19,6 +19,7 @@ import (
 type comparer struct {
 	*table
 	*reader
+	replayer replayer
 	subject  subject
 	bubbles  bubbles
 	command  func(sequence) string
@@ -43,12 +44,29 @@ func (d *difference) isFinal() bool {
 // compare gives a sequence to a new node. It returns the number of steps in which the node has
 // followed the run. After these, it can have taken another right alternative.
 func (c *comparer) compare(s sequence) (followed int, d *difference) {
+	candidates := []candidate{{s.steps[0].from, s.moves}}
+	earlierErr := c.err
+	followed, d = c.runNode(s, &candidates)
+	if d != nil && d.isFinal() {
+		return followed, d
+	}
+	last := int(c.bubbles.event.Load())
+	hasFailed := d != nil || c.err != earlierErr
+	if hasFailed && c.replayer.mayHaveLeftBoundary(s.upTo(last), candidates) {
+		c.err = earlierErr
+		return last, nil
+	}
+	return followed, d
+}
+
+// runNode calls follow with a new node, in a bubble.
+func (c *comparer) runNode(s sequence, candidates *[]candidate) (followed int, d *difference) {
 	var count int // a node that hangs can still write these two
 	var diff string
 	err := c.bubbles.run(c.command(s), func(t *testing.T) {
 		node := c.subject.create(t, s.agent)
 		c.canInterrupt = node.interrupt != nil
-		count, diff = c.follow(t, node, s)
+		count, diff = c.follow(t, node, s, candidates)
 	})
 	if err == errNoCleanup && diff != "" { // the same mistake can have blocked a goroutine
 		err = nil
@@ -62,14 +80,12 @@ func (c *comparer) compare(s sequence) (followed int, d *difference) {
 	return count, nil
 }
 
-// follow is compare within the bubble. Alternatives can look alike at first, so it keeps all
-// states in which the node can be.
-func (c *comparer) follow(t *testing.T, node adapter, s sequence) (followed int, diff string) {
+// follow gives the events to a node, and updates the candidates after each that it has followed.
+func (c *comparer) follow(t *testing.T, node adapter, s sequence, candidates *[]candidate) (followed int, diff string) {
 	c.coverage.nodes++
-	candidates := []*state{s.steps[0].from}
 	for i, next := range s.steps {
 		c.bubbles.event.Store(int64(i))
-		right, isPossible := c.resultsFrom(candidates, next)
+		right, isPossible := c.resultsFrom(*candidates, next)
 		if !isPossible {
 			return i, ""
 		}
@@ -88,33 +104,14 @@ func (c *comparer) follow(t *testing.T, node adapter, s sequence) (followed int,
 		if next.taken != nil && !slices.Contains(matching, next.taken) {
 			return i, ""
 		}
-		candidates = nil
 		for _, r := range matching {
 			if next.taken == nil { // the node can make more writes than its agent
 				r.writes, r.isDeclined = next.writes, false
 			}
-			if !slices.Contains(candidates, r.to) {
-				candidates = append(candidates, r.to)
-			}
 		}
+		*candidates = c.advance(*candidates, next, matching)
 	}
 	return len(s.steps), ""
-}
-
-// resultsFrom returns the right results of a step. It returns false if one of the states does not
-// take its event.
-func (c *comparer) resultsFrom(states []*state, s step) (all []*result, isPossible bool) {
-	for _, from := range states {
-		t := s.transition
-		if from != s.from {
-			t = c.transition(from, s.event)
-		}
-		if t.results == nil {
-			return nil, false
-		}
-		all = append(all, t.results...)
-	}
-	return all, true
 }
 
 // give returns false if the node cannot crash where the step demands it.

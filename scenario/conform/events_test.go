@@ -377,3 +377,27 @@ func TestTheLengthOfRunsIsNamed(t *testing.T) {
 	sys := paying(model.Of(agent), slices.Repeat([]int{1}, 210)...)
 	wantIn(t, resultOf(t, sys, subjectOf(agent.create), little), "no run has more than 200 moves")
 }
+
+// The model is right only up to its boundary. In a run that chooses 1, the node is already beyond.
+func TestAHiddenChoiceEndsAtTheBoundary(t *testing.T) {
+	const most = 5
+	check := func(boundary int, beyond func(sum int) int) string {
+		agent := model.Choosing(func(c model.Chooser) model.Node {
+			return model.Of(summing(func(sum int) int {
+				if sum > most {
+					return beyond(sum)
+				}
+				return model.Choose(c, 1, 10)
+			}))
+		})
+		sys := paying(agent, 0, 1, 1, 0)
+		sys.Boundary = func(v model.View) bool { return model.StateOf[int](v, 1) <= boundary }
+		node := summing(func(int) int { return 10 })
+		node.isVisible = false
+		return resultOf(t, sys, subjectOf(node.create), little)
+	}
+	saturates := func(int) int { return 0 }
+	wantIn(t, check(most, saturates), "no difference in", "ended early")
+	wantIn(t, check(most, func(sum int) int { return make([]int, most)[sum] }), "no difference in")
+	wantIn(t, check(100, saturates), "differs from the model")
+}
