@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -16,6 +17,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/wire"
@@ -208,6 +210,35 @@ func TestAServerErrorCountsAsARefusalOnlyIfItRepeats(t *testing.T) {
 			l.expect(l.send(time.Minute, 1, 1<<20, 1))
 			l.serve = tersely(l.withoutPieces, status)
 			l.expect(l.send(time.Minute), 1, 1<<20, 1)
+		})
+	}
+}
+
+func TestABalancerWithBrokenProxiesLosesNothing(t *testing.T) {
+	onLine(t, "in turns, after a healthy time", func(l *line) {
+		l.expect(l.send(time.Second, 1), 1)
+		requests := 0
+		l.serve = func(w http.ResponseWriter, _ *http.Request) {
+			requests++
+			if requests%2 == 0 {
+				w.WriteHeader(http.StatusBadGateway)
+			}
+		}
+		l.expect(l.send(time.Minute, 2, 3))
+		l.serve = l.asOwnServer
+		l.expect(l.send(time.Minute), 2, 3)
+	})
+	for seed := range uint64(longtest.Scale(4, 100)) {
+		onLine(t, fmt.Sprint("at random, seed ", seed), func(l *line) {
+			rng := rand.New(rand.NewPCG(seed, 0))
+			l.serve = func(w http.ResponseWriter, _ *http.Request) {
+				if rng.Uint64N(2+seed%8) > 0 { // one has no route, and the others are down
+					w.WriteHeader(http.StatusBadGateway)
+				}
+			}
+			l.expect(l.send(5*time.Minute, 1))
+			l.serve = l.asOwnServer
+			l.expect(l.send(time.Minute), 1)
 		})
 	}
 }

@@ -35,8 +35,9 @@ type route struct {
 	client  *http.Client // its own, because TLS binds a connection to an agent
 	pace
 
-	sendsStamps  bool // the last confirmation had them, so the peer knows pieces
-	refusesProbe bool // see takeEmptyResponse
+	sendsStamps bool    // the last confirmation had them, so the peer knows pieces
+	lastRefusal refusal // see takeEmptyResponse
+	rounds      int     // in a row, with that refusal
 }
 
 func (r *route) log() *nodelog.Log { return r.n.c.Log.With("peer", r.to) }
@@ -89,6 +90,9 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	}
 	r := p.routes[to]
 	err := r.send(ctx, packet)
+	if r.lastRefusal == doubtfulRefusal && responseIn(err).refusal() == doubtfulRefusal {
+		r.lastRefusal = noRefusal // not only probes get that answer
+	}
 	if !responseIn(err).isTooLarge() {
 		return err
 	}
@@ -110,7 +114,7 @@ func (r *route) send(ctx context.Context, packet []byte) error {
 		body, end := r.nextBody(packet, at)
 		err := r.post(ctx, body)
 		answer := responseIn(err)
-		lacksPieces := answer.knowsNoPieces() || (answer.isRefusal() && !r.sendsStamps)
+		lacksPieces := answer.knowsNoPieces() || (answer.refusal() != noRefusal && !r.sendsStamps)
 		isPeerGone := answer.says(wire.ErrMissingPiece.Error()) || r.n.claimsUndelivered(err) || ctx.Err() != nil
 		switch {
 		case err == nil:
@@ -156,7 +160,7 @@ func (r *route) sendWhole(ctx context.Context, packet []byte, toPiece response) 
 		}
 	}
 	if !toPiece.knowsNoPieces() { // the peer behind a proxy can be down
-		if toPiece.status == http.StatusBadRequest && r.refusesProbe {
+		if toPiece.status == http.StatusBadRequest && r.lastRefusal != noRefusal {
 			r.log().PrintOnce(r.address, "the messages to agent %d wait behind one that is too large for a request, and whose pieces are refused: "+
 				"upgrade that node, or let its server answer with the text of the error of Node.Receive", r.to)
 		}
