@@ -137,9 +137,8 @@ func TestWhoCanSeeALateEnd(t *testing.T) {
 		sys.Agents = slices.Insert(sys.Agents, 0, model.Of(mourner{[]model.ID{2, 3}}))
 		sys.Properties[0] = always(func(v model.View) bool { return model.StateOf[int](v, 1) < 3 })
 		c.change(&sys)
-		caveats := explore(t, sys, explorer.Options{}).Caveats
-		if slices.ContainsFunc(caveats, func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatLateEnd }) != c.canSee {
-			t.Errorf("%s: the caveats are %v", name, caveats)
+		if r := explore(t, sys, explorer.Options{}); hasLateEnd(r) != c.canSee {
+			t.Errorf("%s: the caveats are %v", name, r.Caveats)
 		}
 	}
 }
@@ -187,11 +186,50 @@ func TestTheNewsOfACrashCanOvertakeAMessage(t *testing.T) {
 		sys.Agents = append(sys.Agents, model.Of(watchdog{}))
 		c.fault(&sys)
 		r := explore(t, sys, explorer.Options{})
-		isLateEnd := func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatLateEnd }
-		if r.Verdict != explorer.Holds || slices.ContainsFunc(r.Caveats, isLateEnd) != c.canSee {
+		if r.Verdict != explorer.Holds || hasLateEnd(r) != c.canSee {
 			t.Errorf("%s: the verdict is %s, with the caveats %v", name, r.Verdict, r.Caveats)
 		}
 	}
+}
+
+// widower counts only the notices about one peer.
+type widower struct {
+	mourner
+	peer model.ID
+}
+
+func (w widower) Disconnected(n int, b model.Break) (int, []model.Message[int]) {
+	if b.Peer != w.peer {
+		return n, nil
+	}
+	return 1, nil
+}
+
+func TestLateEndsAfterCrashesAlone(t *testing.T) {
+	writesTo := func(id model.ID) model.Node { return model.Of(stoic{mourner{[]model.ID{id}}}) }
+	watches := func(id model.ID) model.Node { return model.Of(widower{peer: id}) }
+	readsNetwork := always(func(v model.View) bool { return len(v.InFlight()) < 3 })
+	readsAgent := always(func(v model.View) bool { return model.StateOf[int](v, 1) == 0 })
+	for name, c := range map[string]struct {
+		agents   []model.Node
+		crash    []model.ID
+		property model.Property
+		canSee   bool
+	}{
+		"one end is left":         {[]model.Node{writesTo(2), watches(1)}, []model.ID{1}, readsNetwork, false},
+		"a third agent":           {[]model.Node{writesTo(3), watches(1), writesTo(1)}, []model.ID{1}, readsNetwork, true},
+		"a ring with two crashes": {[]model.Node{writesTo(4), writesTo(3), watches(1), watches(2)}, []model.ID{1, 2}, readsAgent, true},
+		"the same with one":       {[]model.Node{writesTo(4), writesTo(3), watches(1), watches(2)}, []model.ID{1}, readsAgent, false},
+	} {
+		sys := model.System{Agents: c.agents, Network: model.TCP, Crash: c.crash, Properties: []model.Property{c.property}}
+		if r := explore(t, sys, explorer.Options{}); r.Verdict != explorer.Holds || hasLateEnd(r) != c.canSee {
+			t.Errorf("%s: the verdict is %s, with the caveats %v", name, r.Verdict, r.Caveats)
+		}
+	}
+}
+
+func hasLateEnd(r *explorer.Report) bool {
+	return slices.ContainsFunc(r.Caveats, func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatLateEnd })
 }
 
 func TestAllProversApplyWithoutFaultsAndClaimNone(t *testing.T) {

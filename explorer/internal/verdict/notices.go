@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
@@ -43,6 +44,9 @@ func (j *judge) checkNotices() {
 		j.Notes = append(j.Notes, note)
 		return
 	}
+	if !canBeLate(j.sys, j.Evidence.Notices) {
+		return
+	}
 	const cure = "accept this if nothing relies on a notice to fence off the peer"
 	witness := j.witnessOfLateEnds()
 	switch {
@@ -52,6 +56,23 @@ func (j *judge) checkNotices() {
 	case canOvertakeCrash(j.sys, j.Evidence.Notices):
 		j.add(LateEnd, "", "a real node can hear from a third that a peer is down, and then still receive a message of that peer, which no search tries: %s", cure)
 	}
+}
+
+// canBeLate reports whether one agent can get a message of a broken connection after another has
+// reacted to the break. A crash leaves only one end of each connection, so it needs a third agent.
+func canBeLate(sys *model.System, seen search.Notices) bool {
+	withoutCrashes := *sys
+	withoutCrashes.Crash = nil
+	hasOtherBreaks := call.CanNotice(&withoutCrashes)
+	for ends := range seen.Watched { //tidy:unordered any one suffices
+		for used := range seen.Used { //tidy:unordered the same
+			leadsToThird := slices.Contains(used[:], ends[1]) && !slices.Contains(used[:], ends[0])
+			if hasOtherBreaks || leadsToThird {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // witnessOfLateEnds names what can show that one end has learned of a break later, or returns "".
@@ -64,7 +85,6 @@ func (j *judge) witnessOfLateEnds() string {
 	sys, seen := j.sys, j.Evidence.Notices
 	observed := slices.DeleteFunc(sys.Population(), func(id model.ID) bool { return sys.Observer == nil || !sys.Observer.Sees(id) })
 	switch {
-	case len(seen.Watched) == 0, len(seen.Used) == 0:
 	case sys.HasCountdowns():
 		return "a countdown"
 	case len(observed) > 1:
@@ -110,19 +130,31 @@ func sharesStandIn(sys *model.System, connections map[[2]model.ID]bool) bool {
 
 // canOvertakeCrash reports whether an agent reacts to the silence of a peer, and can pass that on
 // to another agent with which the peer exchanges messages. The news of a restart breaks all
-// connections of that peer, but a timeout breaks only one.
+// connections of that peer, but a timeout breaks only one. News also travels by other silences.
 func canOvertakeCrash(sys *model.System, seen search.Notices) bool {
+	silences := slices.DeleteFunc(slices.Collect(maps.Keys(seen.Watched)), func(ends [2]model.ID) bool { return !canFallSilent(sys, ends[1]) })
+	return slices.ContainsFunc(silences, func(ends [2]model.ID) bool {
+		ways := maps.Clone(seen.Used)
+		for _, other := range silences {
+			if other[1] != ends[1] {
+				ways[connectionOf(other)] = true
+			}
+		}
+		return hasDetour(ways, ends)
+	})
+}
+
+// canFallSilent reports whether an agent can crash, or restart slowly.
+func canFallSilent(sys *model.System, id model.ID) bool {
 	restarts, isLimited := sys.Budgets[model.Restarts]
 	hasRestarts := !isLimited || restarts > 0
-	for ends := range seen.Watched { //tidy:unordered any one suffices
-		peer := ends[1]
-		restartsSlowly := hasRestarts && unchecked.AllowsSlowRestart(sys, peer)
-		canBeSilent := restartsSlowly || unchecked.AllowsCrash(sys, peer)
-		if canBeSilent && hasDetour(seen.Used, ends) {
-			return true
-		}
-	}
-	return false
+	restartsSlowly := hasRestarts && unchecked.AllowsSlowRestart(sys, id)
+	return restartsSlowly || unchecked.AllowsCrash(sys, id)
+}
+
+// connectionOf puts the lower ID first.
+func connectionOf(ends [2]model.ID) [2]model.ID {
+	return [2]model.ID{min(ends[0], ends[1]), max(ends[0], ends[1])}
 }
 
 // hasRing reports whether some connections form a cycle.
@@ -137,7 +169,7 @@ func hasRing(connections map[[2]model.ID]bool) bool {
 
 // hasDetour reports whether connections join two agents by way of others.
 func hasDetour(connections map[[2]model.ID]bool, ends [2]model.ID) bool {
-	direct := [2]model.ID{min(ends[0], ends[1]), max(ends[0], ends[1])}
+	direct := connectionOf(ends)
 	reached := map[model.ID]bool{ends[0]: true}
 	for before := 0; len(reached) > before; {
 		before = len(reached)
