@@ -44,15 +44,16 @@ func (d *difference) isFinal() bool {
 // compare gives a sequence to a new node. It returns the number of steps in which the node has
 // followed the run. After these, it can have taken another right alternative.
 func (c *comparer) compare(s sequence) (followed int, d *difference) {
-	candidates := []candidate{{s.steps[0].from, s.moves}}
+	all := candidates{present: []candidate{{s.steps[0].from, s.moves}}}
 	earlierErr := c.err
-	followed, d = c.runNode(s, &candidates)
+	followed, d = c.runNode(s, &all)
 	if d != nil && d.isFinal() {
 		return followed, d
 	}
 	last := int(c.bubbles.event.Load())
 	hasFailed := d != nil || c.err != earlierErr
-	if hasFailed && c.replayer.mayHaveLeftBoundary(s.upTo(last), candidates) {
+	if hasFailed && c.replayer.mayHaveLeftBoundary(s.upTo(last), all) {
+		c.coverage.unjudged++
 		c.err = earlierErr
 		return last, nil
 	}
@@ -60,13 +61,13 @@ func (c *comparer) compare(s sequence) (followed int, d *difference) {
 }
 
 // runNode calls follow with a new node, in a bubble.
-func (c *comparer) runNode(s sequence, candidates *[]candidate) (followed int, d *difference) {
+func (c *comparer) runNode(s sequence, all *candidates) (followed int, d *difference) {
 	var count int // a node that hangs can still write these two
 	var diff string
 	err := c.bubbles.run(c.command(s), func(t *testing.T) {
 		node := c.subject.create(t, s.agent)
 		c.canInterrupt = node.interrupt != nil
-		count, diff = c.follow(t, node, s, candidates)
+		count, diff = c.follow(t, node, s, all)
 	})
 	if err == errNoCleanup && diff != "" { // the same mistake can have blocked a goroutine
 		err = nil
@@ -81,11 +82,11 @@ func (c *comparer) runNode(s sequence, candidates *[]candidate) (followed int, d
 }
 
 // follow gives the events to a node, and updates the candidates after each that it has followed.
-func (c *comparer) follow(t *testing.T, node adapter, s sequence, candidates *[]candidate) (followed int, diff string) {
+func (c *comparer) follow(t *testing.T, node adapter, s sequence, all *candidates) (followed int, diff string) {
 	c.coverage.nodes++
 	for i, next := range s.steps {
 		c.bubbles.event.Store(int64(i))
-		right, isPossible := c.resultsFrom(*candidates, next)
+		right, isPossible := c.resultsFrom(all.present, next)
 		if !isPossible {
 			return i, ""
 		}
@@ -109,7 +110,7 @@ func (c *comparer) follow(t *testing.T, node adapter, s sequence, candidates *[]
 				r.writes, r.isDeclined = next.writes, false
 			}
 		}
-		*candidates = c.advance(*candidates, next, matching)
+		c.advance(all, next, matching)
 	}
 	return len(s.steps), ""
 }

@@ -21,6 +21,7 @@ type coverage struct {
 	compared      []*transition   // without the beginnings
 	messages      int             // that nodes have sent
 	diverged      int             // sequences in which the node has taken another alternative
+	unjudged      int             // sequences that have failed after a hidden choice could cross the boundary
 	ofOthers      map[string]bool // the kinds of messages that other agents have received in walks
 	isCut         bool            // a walk that did not go in circles has met the limit of its length
 	isGrowing     bool            // the last walks still had new transitions
@@ -74,6 +75,9 @@ func (c *checker) verdict() ([]string, error) {
 	add("no adapter can check", c.limits())
 	if c.coverage.diverged > 0 {
 		lines = append(lines, count(c.coverage.diverged, "sequence")+" ended early, where the node has, or may have, taken another right alternative than the run")
+	}
+	if c.coverage.unjudged > 0 {
+		lines = append(lines, "not judged: "+count(c.coverage.unjudged, "sequence")+" failed after a choice that can cross System.Boundary: let Read show that choice")
 	}
 	if c.coverage.isCut {
 		lines = append(lines, fmt.Sprintf("no run has more than %d moves: to reach what comes later, lower the model's counts", direct.Longest))

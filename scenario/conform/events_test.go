@@ -397,7 +397,28 @@ func TestAHiddenChoiceEndsAtTheBoundary(t *testing.T) {
 		return resultOf(t, sys, subjectOf(node.create), little)
 	}
 	saturates := func(int) int { return 0 }
-	wantIn(t, check(most, saturates), "no difference in", "ended early")
+	wantIn(t, check(most, saturates), "no difference in", "not judged: ")
 	wantIn(t, check(most, func(sum int) int { return make([]int, most)[sum] }), "no difference in")
 	wantIn(t, check(100, saturates), "differs from the model")
+}
+
+func TestAStateBeyondTheBoundaryCanMergeWithThatOfTheRun(t *testing.T) {
+	adding := func(first func() int, most int) machine {
+		return machine{next: func(sum, body int) (int, numbers) {
+			switch body {
+			case 0:
+				return sum, model.Send(2, sum)
+			case 1:
+				return sum + first(), nil
+			}
+			return min(sum+body, most), nil
+		}}
+	}
+	agent := model.Choosing(func(c model.Chooser) model.Node {
+		return model.Of(adding(func() int { return model.Choose(c, 1, 10) }, 5))
+	})
+	sys := paying(agent, 0, 1, 4, 0)
+	sys.Boundary = func(v model.View) bool { return model.StateOf[int](v, 1) <= 5 }
+	node := adding(func() int { return 10 }, 100)
+	wantIn(t, resultOf(t, sys, subjectOf(node.create), little), "no difference in", "not judged: ")
 }
