@@ -132,7 +132,12 @@ func sharesStandIn(sys *model.System, connections map[[2]model.ID]bool) bool {
 // to another agent with which the peer exchanges messages. The news of a restart breaks all
 // connections of that peer, but a timeout breaks only one. News also travels by other silences.
 func canOvertakeCrash(sys *model.System, seen search.Notices) bool {
-	silences := slices.DeleteFunc(slices.Collect(maps.Keys(seen.Watched)), func(ends [2]model.ID) bool { return !canFallSilent(sys, ends[1]) })
+	var silences [][2]model.ID
+	for ends := range seen.Watched { //tidy:unordered they are used as a set
+		if canFallSilent(sys, ends[1]) {
+			silences = append(silences, ends)
+		}
+	}
 	return slices.ContainsFunc(silences, func(ends [2]model.ID) bool {
 		ways := maps.Clone(seen.Used)
 		for _, other := range silences {
