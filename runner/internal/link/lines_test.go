@@ -230,9 +230,12 @@ func TestABalancerWithBrokenProxiesLosesNothing(t *testing.T) {
 	})
 	for seed := range uint64(longtest.Scale(4, 100)) {
 		onLine(t, fmt.Sprint("at random, seed ", seed), func(l *line) {
-			rng := rand.New(rand.NewPCG(seed, 0))
+			rng, proxies := rand.New(rand.NewPCG(seed, 0)), 2+seed%8
+			if proxies > 4 { // the usual series is too short for so many
+				l.expect(l.send(time.Second, 1), 1)
+			}
 			l.serve = func(w http.ResponseWriter, _ *http.Request) {
-				if rng.Uint64N(2+seed%8) > 0 { // one has no route, and the others are down
+				if rng.Uint64N(proxies) > 0 { // one has no route, and the others are down
 					w.WriteHeader(http.StatusBadGateway)
 				}
 			}
@@ -240,6 +243,36 @@ func TestABalancerWithBrokenProxiesLosesNothing(t *testing.T) {
 			l.serve = l.asOwnServer
 			l.expect(l.send(time.Minute), 1)
 		})
+	}
+	onLine(t, "an outage after one lost packet", func(l *line) {
+		l.expect(l.send(time.Second, 1), 1)
+		l.serve = func(http.ResponseWriter, *http.Request) {
+			l.serve = func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }
+		}
+		l.expect(l.send(time.Minute, 2))
+		l.serve = l.asOwnServer
+		l.expect(l.send(time.Minute), 2)
+	})
+}
+
+func TestAFailingProxyBlocksNothing(t *testing.T) {
+	for _, refusal := range []int{http.StatusBadRequest, http.StatusInternalServerError} {
+		for _, c := range []struct{ every, failure int }{{2, 502}, {3, 502}, {4, 502}, {5, 504}} {
+			onLine(t, fmt.Sprint(refusal, c), func(l *line) {
+				requests := 0
+				l.serve = func(w http.ResponseWriter, r *http.Request) {
+					requests++
+					if requests%c.every == 0 {
+						w.WriteHeader(c.failure)
+						return
+					}
+					tersely(l.asOwnServer, refusal)(w, r)
+				}
+				for size := range 3 {
+					l.expect(l.send(time.Minute, size), size)
+				}
+			})
+		}
 	}
 }
 
@@ -270,7 +303,7 @@ func TestAProxyThatLimitsTheRateLosesNothing(t *testing.T) {
 			}
 			l.expect(l.send(time.Minute, 1, 1<<20, 1))
 			hasRoute = true
-			l.expect(l.send(time.Minute), 1, 1<<20, 1)
+			l.expect(l.send(time.Minute+longSeries*MaxPause), 1, 1<<20, 1)
 		})
 	}
 }

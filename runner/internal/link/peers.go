@@ -35,9 +35,9 @@ type route struct {
 	client  *http.Client // its own, because TLS binds a connection to an agent
 	pace
 
-	sendsStamps bool    // the last confirmation had them, so the peer knows pieces
-	lastRefusal refusal // see takeEmptyResponse
-	rounds      int     // in a row, with that refusal
+	sendsStamps  bool // the last confirmation had them, so the peer knows pieces
+	refusesProbe bool // see takeEmptyResponse
+	doubtsLeft   int  // of the present series; see usualSeries
 }
 
 func (r *route) log() *nodelog.Log { return r.n.c.Log.With("peer", r.to) }
@@ -54,7 +54,7 @@ func newPeers(n *Net) *peers {
 			}
 		}
 		client := &http.Client{Transport: transport, CheckRedirect: keepPacket}
-		p.routes[id] = &route{n: n, to: id, address: n.c.Peers[id], client: client, pace: newPace()}
+		p.routes[id] = &route{n: n, to: id, address: n.c.Peers[id], client: client, pace: newPace(), doubtsLeft: usualSeries}
 	}
 	return p
 }
@@ -90,9 +90,6 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	}
 	r := p.routes[to]
 	err := r.send(ctx, packet)
-	if r.lastRefusal == doubtfulRefusal && responseIn(err).refusal() == doubtfulRefusal {
-		r.lastRefusal = noRefusal // not only probes get that answer
-	}
 	if !responseIn(err).isTooLarge() {
 		return err
 	}
@@ -114,7 +111,7 @@ func (r *route) send(ctx context.Context, packet []byte) error {
 		body, end := r.nextBody(packet, at)
 		err := r.post(ctx, body)
 		answer := responseIn(err)
-		lacksPieces := answer.knowsNoPieces() || (answer.refusal() != noRefusal && !r.sendsStamps)
+		lacksPieces := answer.knowsNoPieces() || (answer.isRefusal() && !r.sendsStamps)
 		isPeerGone := answer.says(wire.ErrMissingPiece.Error()) || r.n.claimsUndelivered(err) || ctx.Err() != nil
 		switch {
 		case err == nil:
@@ -160,7 +157,7 @@ func (r *route) sendWhole(ctx context.Context, packet []byte, toPiece response) 
 		}
 	}
 	if !toPiece.knowsNoPieces() { // the peer behind a proxy can be down
-		if toPiece.status == http.StatusBadRequest && r.lastRefusal != noRefusal {
+		if toPiece.status == http.StatusBadRequest && r.refusesProbe {
 			r.log().PrintOnce(r.address, "the messages to agent %d wait behind one that is too large for a request, and whose pieces are refused: "+
 				"upgrade that node, or let its server answer with the text of the error of Node.Receive", r.to)
 		}

@@ -53,28 +53,18 @@ func (a response) isThrottled() bool {
 	return isErrorPage || a.status == http.StatusTooManyRequests
 }
 
-// refusal says whether a response to the probe is a server's answer to an error of Node.Receive.
-type refusal int
-
-const (
-	noRefusal       refusal = iota
-	doubtfulRefusal         // it can as well be the answer of a balancer whose backend is down
-	clearRefusal
-)
-
-func (a response) refusal() refusal {
+// isRefusal reports whether it can be a server's answer to an error of Node.Receive.
+func (a response) isRefusal() bool {
 	isTimeout := a.status == http.StatusRequestTimeout || a.status == http.StatusGatewayTimeout
-	switch {
-	case a.status < http.StatusBadRequest:
-		return noRefusal
-	case a.says(probeError):
-		return clearRefusal
-	case a.isThrottled(), isTimeout: // it is that of a proxy
-		return noRefusal
-	case a.status >= http.StatusInternalServerError:
-		return doubtfulRefusal
+	if a.isThrottled() || isTimeout {
+		return a.says(probeError) // otherwise it is that of a proxy
 	}
-	return clearRefusal
+	return a.status >= http.StatusBadRequest
+}
+
+// isDoubtfulRefusal reports whether it can as well be that of a balancer whose backend is down.
+func (a response) isDoubtfulRefusal() bool {
+	return a.isRefusal() && a.status >= http.StatusInternalServerError && !a.says(probeError)
 }
 
 // asksAgain reports whether a node that runs cannot take a packet now.
@@ -93,7 +83,8 @@ func (r *route) takeResponse(ctx context.Context, a response) error {
 	stamps, hasStamps := bytes.CutPrefix(a.body, []byte(stampsPrefix))
 	switch {
 	case a.status == http.StatusOK && hasStamps:
-		r.sendsStamps, r.lastRefusal = true, noRefusal
+		r.sendsStamps, r.refusesProbe = true, false
+		r.doubtsLeft = longSeries
 		r.n.Hear(r.to, stamps, wire.ReadLinkHead(stamps, r.n.c.Members))
 		return nil
 	case a.status == http.StatusOK && len(a.body) == 0:
@@ -121,57 +112,54 @@ const probe = "\x0bcaulk probe\x00\x00\x00"
 // probeError is a part of that refusal.
 const probeError = "not written by caulk"
 
-// A round is an empty 200 to a packet, and the refusal of the probes after it. These are the rounds
-// in a row that confirm a packet.
-//
 // A balancer can send the packets to a proxy without a route, and the probes to proxies that are
-// down. So doubtful refusals need more rounds, each with one more probe. No short cycle of proxies
-// gives that. A random choice would have to fit 8 packets and 36 probes in a row.
+// down. So doubtful refusals count only after a series in which no probe has had a clear answer.
+// An address that has once given a clear one needs a series that chance never gives.
 const (
-	clearRounds    = 2
-	doubtfulRounds = 8
+	usualSeries = 32
+	longSeries  = 256
 )
 
 // takeEmptyResponse decides on an empty 200. A release before v0.1.4 confirms a packet so, and so
 // does a user's server. But a proxy without a route answers so to anything. It can gain or lose the
-// route at any time, so the response counts only between probes that were refused in the same way.
+// route at any time, so the response counts only between two probes that were refused.
 func (r *route) takeEmptyResponse(ctx context.Context) error {
-	toProbe, err := r.sendProbes(ctx)
-	if toProbe.refusal() != r.lastRefusal {
-		r.rounds = 0
+	hasRefusedBefore := r.refusesProbe
+	toProbe, err := r.probeUntilClear(ctx)
+	r.refusesProbe = toProbe.isRefusal()
+	if err == nil && !r.refusesProbe {
+		r.log().PrintOnce(r.address, "%s answers with an empty 200, even to an invalid packet, so the messages to agent %d wait: "+
+			"probably a proxy does not know the host localhost; your own server must answer an error of Node.Receive with 400", r.address, r.to)
 	}
-	r.lastRefusal = toProbe.refusal()
-	if r.lastRefusal == noRefusal {
-		if err == nil {
-			r.log().PrintOnce(r.address, "%s answers with an empty 200, even to an invalid packet, so the messages to agent %d wait: "+
-				"probably a proxy does not know the host localhost; your own server must answer an error of Node.Receive with 400", r.address, r.to)
-		}
+	if r.refusesProbe {
+		r.sendsStamps = false
+		r.n.Hear(r.to, nil, wire.LinkHead{})
+	}
+	if !hasRefusedBefore || !r.refusesProbe {
 		return errUnconfirmed // and not the probe's error, which can claim that nothing has arrived
-	}
-	r.sendsStamps = false
-	r.n.Hear(r.to, nil, wire.LinkHead{})
-	needed := clearRounds
-	if r.lastRefusal == doubtfulRefusal {
-		needed = doubtfulRounds
-	}
-	r.rounds = min(r.rounds+1, needed)
-	if r.rounds < needed {
-		return errUnconfirmed
 	}
 	return nil
 }
 
-// sendProbes sends those of a round, and returns the last response.
-func (r *route) sendProbes(ctx context.Context) (response, error) {
-	more := 0
-	if r.lastRefusal == doubtfulRefusal && r.rounds < doubtfulRounds {
-		more = r.rounds
+// probeUntilClear repeats the probe while it gets doubtful refusals that do not count yet. A limit
+// of the rate or a timeout only interrupts their series.
+func (r *route) probeUntilClear(ctx context.Context) (response, error) {
+	for {
+		answer, err := r.sendProbe(ctx)
+		if !answer.isDoubtfulRefusal() {
+			if answer.isRefusal() || answer.status == http.StatusOK {
+				r.doubtsLeft = longSeries
+			}
+			return answer, err
+		}
+		if r.doubtsLeft == 0 {
+			return answer, err
+		}
+		r.doubtsLeft--
+		if r.doubtsLeft == 0 { // it can be an outage that began after the packet was lost
+			return response{}, errUnconfirmed
+		}
 	}
-	answer, err := r.sendProbe(ctx)
-	for ; more > 0 && answer.refusal() == doubtfulRefusal; more-- {
-		answer, err = r.sendProbe(ctx)
-	}
-	return answer, err
 }
 
 // sendProbe tries once more after a limit of the rate, because a probe follows a request at once.
