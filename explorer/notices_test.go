@@ -158,6 +158,10 @@ type stoic struct{ mourner }
 
 func (stoic) Disconnected(n int, _ model.Break) (int, []model.Message[int]) { return n, nil }
 
+type buffered struct{ stoic }
+
+func (buffered) PowerFailure(int) []int { return []int{0} }
+
 // The watchdog exchanges no message with agent 1, so the messages form no ring.
 func TestTheNewsOfACrashCanOvertakeAMessage(t *testing.T) {
 	crashes := func(id model.ID) func(*model.System) {
@@ -174,8 +178,12 @@ func TestTheNewsOfACrashCanOvertakeAMessage(t *testing.T) {
 		fault    func(*model.System)
 		canSee   bool
 	}{
-		"a crash":                   {2, crashes(1), true},
-		"a slow restart":            {2, restarts(1, true), true},
+		"a crash":        {2, crashes(1), true},
+		"a slow restart": {2, restarts(1, true), true},
+		"a slow power failure": {2, func(sys *model.System) {
+			sys.Agents[0] = model.Of(buffered{stoic{mourner{[]model.ID{2}}}})
+			sys.SlowRestarts, sys.Budgets[model.PowerFailures] = true, 1
+		}, true},
 		"a restart without a pause": {2, restarts(1, false), false},
 		"no budget for restarts":    {2, restarts(0, true), false},
 		"a crash without a watcher": {2, crashes(2), false},

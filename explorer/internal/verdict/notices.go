@@ -134,7 +134,7 @@ func sharesStandIn(sys *model.System, connections map[[2]model.ID]bool) bool {
 func canOvertakeCrash(sys *model.System, seen search.Notices) bool {
 	var silences [][2]model.ID
 	for ends := range seen.Watched { //tidy:unordered they are used as a set
-		if canFallSilent(sys, ends[1]) {
+		if canFallSilent(*sys, ends[1]) {
 			silences = append(silences, ends)
 		}
 	}
@@ -149,12 +149,13 @@ func canOvertakeCrash(sys *model.System, seen search.Notices) bool {
 	})
 }
 
-// canFallSilent reports whether an agent can crash, or restart slowly.
-func canFallSilent(sys *model.System, id model.ID) bool {
+// canFallSilent reports whether an agent can crash, or be down for a while.
+func canFallSilent(sys model.System, id model.ID) bool {
 	restarts, isLimited := sys.Budgets[model.Restarts]
-	hasRestarts := !isLimited || restarts > 0
-	restartsSlowly := hasRestarts && unchecked.AllowsSlowRestart(sys, id)
-	return restartsSlowly || unchecked.AllowsCrash(sys, id)
+	if isLimited && restarts == 0 {
+		sys.Restart = nil
+	}
+	return model.Recover.Concerns(&sys, id) || unchecked.AllowsCrash(&sys, id)
 }
 
 // connectionOf puts the lower ID first.
