@@ -1,25 +1,43 @@
 package conform
 
-import (
-	"slices"
-
-	"github.com/caulk-go/caulk/model"
-)
+import "slices"
 
 // candidate is a state in which a node can be. Alternatives can look alike at first, so there can
 // be several.
 type candidate struct {
 	*state
-	moves []model.Move // those of the sequence, with the choices that lead to this state
+	choices *otherChoice // that lead to it; nil if they are those of the run
+}
+
+// otherChoice is an alternative that the run has not taken.
+type otherChoice struct {
+	move    int // an index into the run
+	choice  string
+	earlier *otherChoice
+}
+
+// detour is the beginning of a run, with other choices.
+type detour struct {
+	moves   int
+	choices *otherChoice
+}
+
+// of returns the detour as a run of its own.
+func (d detour) of(r run) run {
+	r.moves = slices.Clone(r.moves[:d.moves])
+	for c := d.choices; c != nil; c = c.earlier {
+		r.moves[c.move].Choice = c.choice
+	}
+	return r
 }
 
 // candidates has those of a node before its next step.
 type candidates struct {
 	present []candidate
 
-	// past has the moves of those that are gone, up to their last state. One that differed or has
+	// past leads to the last state of each that is gone. One that differed or has
 	// merged with another can still be the node's, if it was beyond the boundary.
-	past [][]model.Move
+	past []detour
 }
 
 // transitionOf returns the event of a step in the state of a candidate.
@@ -55,7 +73,7 @@ func (t *table) advance(all *candidates, s step, matching []*result) {
 			}
 		}
 		if len(after) == count {
-			all.past = append(all.past, from.moves[:s.end-1])
+			all.past = append(all.past, detour{s.end - 1, from.choices})
 		}
 	}
 	all.present = after
@@ -65,8 +83,7 @@ func (t *table) advance(all *candidates, s step, matching []*result) {
 func (c candidate) after(s step, r *result) candidate {
 	c.state = r.to
 	if s.taken != nil && r.move.Choice != s.taken.move.Choice {
-		c.moves = slices.Clone(c.moves)
-		c.moves[s.end-1].Choice = r.move.Choice
+		c.choices = &otherChoice{s.end - 1, r.move.Choice, c.choices}
 	}
 	return c
 }
@@ -74,16 +91,18 @@ func (c candidate) after(s step, r *result) candidate {
 // mayHaveLeftBoundary reports whether a hidden choice can have taken the node beyond the system's
 // boundary before the last step of a sequence. The model says nothing about what happens there.
 func (r replayer) mayHaveLeftBoundary(s sequence, all candidates) bool {
-	hasOnlyTheRun := len(all.present) == 1 && len(all.past) == 0
-	if r.System().Boundary == nil || hasOnlyTheRun {
+	if r.System().Boundary == nil {
 		return false
 	}
-	runs := slices.Clone(all.past)
+	detours := slices.Clone(all.past)
 	for _, c := range all.present {
-		runs = append(runs, c.moves[:s.last().end-1])
+		detours = append(detours, detour{s.last().end - 1, c.choices})
 	}
-	return slices.ContainsFunc(runs, func(moves []model.Move) bool {
-		p, err := r.repeat(run{s.start, moves}) // it stops at the boundary
+	return slices.ContainsFunc(detours, func(d detour) bool {
+		if d.choices == nil { // the run itself stays within
+			return false
+		}
+		p, err := r.repeat(d.of(s.run)) // it stops at the boundary
 		if err != nil || p.end().IsZero() {
 			return false
 		}

@@ -44,7 +44,7 @@ func (d *difference) isFinal() bool {
 // compare gives a sequence to a new node. It returns the number of steps in which the node has
 // followed the run. After these, it can have taken another right alternative.
 func (c *comparer) compare(s sequence) (followed int, d *difference) {
-	all := candidates{present: []candidate{{s.steps[0].from, s.moves}}}
+	all := candidates{present: []candidate{{state: s.steps[0].from}}}
 	earlierErr := c.err
 	followed, d = c.runNode(s, &all)
 	if d != nil && d.isFinal() {

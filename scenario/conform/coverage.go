@@ -77,7 +77,7 @@ func (c *checker) verdict() ([]string, error) {
 		lines = append(lines, count(c.coverage.diverged, "sequence")+" ended early, where the node has, or may have, taken another right alternative than the run")
 	}
 	if c.coverage.unjudged > 0 {
-		lines = append(lines, "not judged: "+count(c.coverage.unjudged, "sequence")+" failed after a choice that can cross System.Boundary: let Read show that choice")
+		lines = append(lines, c.coverage.unjudgedLine())
 	}
 	if c.coverage.isCut {
 		lines = append(lines, fmt.Sprintf("no run has more than %d moves: to reach what comes later, lower the model's counts", direct.Longest))
@@ -162,4 +162,9 @@ func (c *checker) otherAgents() (names []string) {
 		}
 	}
 	return names
+}
+
+func (c *coverage) unjudgedLine() string {
+	sequences := printable.Plural(int64(c.unjudged), "sequence")
+	return "not judged: " + sequences + " failed after a choice that can cross System.Boundary: let Read show that choice"
 }

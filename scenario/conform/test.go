@@ -90,6 +90,9 @@ func (t test) checkOne(c *checker) error {
 	}
 	c.announce = func(i int, s step) { fmt.Fprintln(t.Output(), c.lineOf(i, s)) }
 	followed, d := c.compare(s)
+	if c.coverage.unjudged > 0 {
+		t.Log(c.coverage.unjudgedLine())
+	}
 	if d == nil {
 		t.Logf("no difference in %d of %d events; to see whether the bug is fixed, run the test without -%s", followed, len(s.steps), testcall.PathFlag)
 		return c.err
