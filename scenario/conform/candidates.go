@@ -26,7 +26,9 @@ type detour struct {
 func (d detour) of(r run) run {
 	r.moves = slices.Clone(r.moves[:d.moves])
 	for c := d.choices; c != nil; c = c.earlier {
-		r.moves[c.move].Choice = c.choice
+		if c.move < d.moves { // a node can have made the step after the detour
+			r.moves[c.move].Choice = c.choice
+		}
 	}
 	return r
 }

@@ -422,3 +422,41 @@ func TestAStateBeyondTheBoundaryCanMergeWithThatOfTheRun(t *testing.T) {
 	node := adding(func() int { return 10 }, 100)
 	wantIn(t, resultOf(t, sys, subjectOf(node.create), little), "no difference in", "not judged: ")
 }
+
+// spoiler has a hidden choice. From a sum above 5, it can reach a state that has no encoding.
+type spoiler struct{ chooser model.Chooser }
+
+type spoilable struct {
+	Sum   int
+	Extra any
+}
+
+func (spoiler) Fresh(model.ID, []model.ID, int) (spoilable, numbers) { return spoilable{}, nil }
+
+func (a spoiler) Receive(s spoilable, _ model.Message[int]) (spoilable, numbers) {
+	addend := model.Choose(a.chooser, 1, 10)
+	if s.Sum > 5 && addend == 10 {
+		s.Extra = make(chan int)
+	}
+	s.Sum = 2*s.Sum + addend
+	return s, model.Send(2, 0)
+}
+
+// answerer is a node for a spoiler. It shows no sum.
+type answerer struct{}
+
+func (answerer) Read(s *spoilable) { s.Extra = nil }
+
+func (answerer) Do(m model.Move) numbers {
+	if m.Kind != model.Deliver {
+		return nil
+	}
+	return model.Send(2, 0)
+}
+
+func TestAStateBeyondTheBoundaryNeedsNoEncoding(t *testing.T) {
+	sys := paying(model.Choosing(func(c model.Chooser) model.Node { return model.Of(spoiler{c}) }), 1, 2)
+	sys.Boundary = func(v model.View) bool { return model.StateOf[spoilable](v, 1).Sum <= 5 }
+	create := func(*testing.T, model.ID) Node[spoilable, int] { return answerer{} }
+	wantIn(t, resultOf(t, sys, subjectOf(create), little), "no difference in", "not judged: ")
+}
