@@ -257,7 +257,7 @@ func TestABalancerWithBrokenProxiesLosesNothing(t *testing.T) {
 
 func TestAFailingProxyBlocksNothing(t *testing.T) {
 	for _, refusal := range []int{http.StatusBadRequest, http.StatusInternalServerError} {
-		for _, c := range []struct{ every, failure int }{{2, 502}, {3, 502}, {4, 502}, {5, 504}} {
+		for _, c := range []struct{ every, failure int }{{2, 502}, {3, 502}, {4, 502}, {2, 504}, {3, 504}, {4, 504}, {5, 504}} {
 			onLine(t, fmt.Sprint(refusal, c), func(l *line) {
 				requests := 0
 				l.serve = func(w http.ResponseWriter, r *http.Request) {

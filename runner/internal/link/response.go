@@ -46,20 +46,18 @@ func (a response) isTooLarge() bool { return a.status == http.StatusRequestEntit
 
 func (a response) says(text string) bool { return bytes.Contains(a.body, []byte(text)) }
 
-// isThrottled reports whether it can come from a proxy that limits the rate of requests. nginx then
-// answers with its error page for 503.
-func (a response) isThrottled() bool {
+// isOfProxy reports whether it tells of a timeout, or of a limit on the rate of requests. At such a
+// limit, nginx answers with its error page for 503.
+func (a response) isOfProxy() bool {
+	isTimeout := a.status == http.StatusRequestTimeout || a.status == http.StatusGatewayTimeout
 	isErrorPage := a.status == http.StatusServiceUnavailable && a.says("<html")
-	return isErrorPage || a.status == http.StatusTooManyRequests
+	isThrottled := isErrorPage || a.status == http.StatusTooManyRequests
+	return (isTimeout || isThrottled) && !a.says(probeError)
 }
 
 // isRefusal reports whether it can be a server's answer to an error of Node.Receive.
 func (a response) isRefusal() bool {
-	isTimeout := a.status == http.StatusRequestTimeout || a.status == http.StatusGatewayTimeout
-	if a.isThrottled() || isTimeout {
-		return a.says(probeError) // otherwise it is that of a proxy
-	}
-	return a.status >= http.StatusBadRequest
+	return a.status >= http.StatusBadRequest && !a.isOfProxy()
 }
 
 // isDoubtfulRefusal reports whether it can as well be that of a balancer whose backend is down.
@@ -125,9 +123,9 @@ const (
 // route at any time, so the response counts only between two probes that were refused.
 func (r *route) takeEmptyResponse(ctx context.Context) error {
 	hasRefusedBefore := r.refusesProbe
-	toProbe, err := r.probeUntilClear(ctx)
+	toProbe := r.probeUntilClear(ctx)
 	r.refusesProbe = toProbe.isRefusal()
-	if err == nil && !r.refusesProbe {
+	if toProbe.status == http.StatusOK {
 		r.log().PrintOnce(r.address, "%s answers with an empty 200, even to an invalid packet, so the messages to agent %d wait: "+
 			"probably a proxy does not know the host localhost; your own server must answer an error of Node.Receive with 400", r.address, r.to)
 	}
@@ -136,38 +134,40 @@ func (r *route) takeEmptyResponse(ctx context.Context) error {
 		r.n.Hear(r.to, nil, wire.LinkHead{})
 	}
 	if !hasRefusedBefore || !r.refusesProbe {
-		return errUnconfirmed // and not the probe's error, which can claim that nothing has arrived
+		return errUnconfirmed
 	}
 	return nil
 }
 
 // probeUntilClear repeats the probe while it gets doubtful refusals that do not count yet. A limit
 // of the rate or a timeout only interrupts their series.
-func (r *route) probeUntilClear(ctx context.Context) (response, error) {
+func (r *route) probeUntilClear(ctx context.Context) response {
 	for {
-		answer, err := r.sendProbe(ctx)
+		answer := r.sendProbe(ctx)
 		if !answer.isDoubtfulRefusal() {
 			if answer.isRefusal() || answer.status == http.StatusOK {
 				r.doubtsLeft = longSeries
 			}
-			return answer, err
+			return answer
 		}
 		if r.doubtsLeft == 0 {
-			return answer, err
+			return answer
 		}
 		r.doubtsLeft--
 		if r.doubtsLeft == 0 { // it can be an outage that began after the packet was lost
-			return response{}, errUnconfirmed
+			return response{}
 		}
 	}
 }
 
-// sendProbe tries once more after a limit of the rate, because a probe follows a request at once.
-func (r *route) sendProbe(ctx context.Context) (response, error) {
-	answer, err := r.request(ctx, []byte(probe))
-	if !answer.isThrottled() {
-		return answer, err
+// sendProbe returns the zero value if it gets no response. Its error says nothing about the packet.
+// It tries once more after the response of a proxy: a probe follows a packet at once, so a limit of
+// the rate, or the turns of a balancer, can stop every first try.
+func (r *route) sendProbe(ctx context.Context) response {
+	answer, _ := r.request(ctx, []byte(probe))
+	if answer.isOfProxy() {
+		timers.Sleep(ctx, MaxPause, nil)
+		answer, _ = r.request(ctx, []byte(probe))
 	}
-	timers.Sleep(ctx, MaxPause, nil)
-	return r.request(ctx, []byte(probe))
+	return answer
 }
