@@ -148,7 +148,7 @@ foreign: ## the examples that check the systems of others
 	.ci/atleast 3 go run ./cmd/caulk check -C examples/incidents -vet=off -run 'Tags|Quotas|Jitter' .
 	.ci/atleast 2 go run ./cmd/caulk check -C examples/clients -vet=off -run 'AsynqServer|ConstructorTakes' ./redis
 	go run ./cmd/caulk check -C examples/clients/postgres -vet=off ./dsn ./worker
-	CAULK_LONG=1 go run ./cmd/caulk check -C examples/clusters -vet=off ./...
+	CAULK_LONG=1 go run ./cmd/caulk check -C examples/clusters -vet=off -timeout 20m ./...
 
 workers: ## services whose timers fire very often
 	CAULK_LONG=1 .ci/atleast 4 go -C service/internal/testonly/cases $(TEST) -run 'Ticks|BacklogOf' -skip Controlled .
