@@ -276,6 +276,18 @@ func TestAFailingProxyBlocksNothing(t *testing.T) {
 	}
 }
 
+func TestTheLogTellsOfProbesThatAProxyStops(t *testing.T) {
+	for _, status := range []int{http.StatusGatewayTimeout, http.StatusFound} {
+		onLine(t, fmt.Sprint(status), func(l *line) {
+			l.serve = tersely(l.asOwnServer, status)
+			l.send(time.Minute, 1)
+			if !strings.Contains(l.log.String(), fmt.Sprint("with the status ", status)) {
+				l.t.Errorf("the log is %q", l.log)
+			}
+		})
+	}
+}
+
 // A node that is stopping refuses pieces, too.
 func TestAMessageWaitsIfItsPiecesAreRefusedWithoutAReason(t *testing.T) {
 	onLine(t, "until an upgrade", func(l *line) {

@@ -125,9 +125,12 @@ func (r *route) takeEmptyResponse(ctx context.Context) error {
 	hasRefusedBefore := r.refusesProbe
 	toProbe := r.probeUntilClear(ctx)
 	r.refusesProbe = toProbe.isRefusal()
-	if toProbe.status == http.StatusOK {
+	switch {
+	case toProbe.status == http.StatusOK:
 		r.log().PrintOnce(r.address, "%s answers with an empty 200, even to an invalid packet, so the messages to agent %d wait: "+
 			"probably a proxy does not know the host localhost; your own server must answer an error of Node.Receive with 400", r.address, r.to)
+	case toProbe.status != 0 && !r.refusesProbe:
+		r.logOtherServer(toProbe.status)
 	}
 	if r.refusesProbe {
 		r.sendsStamps = false
