@@ -32,7 +32,7 @@ For this, the tests are compiled with a variant of the standard library, which i
 These flags come after the packages, all of which must have tests of services or clusters:
 
   -caulk.effort=N    the amount of work for each test, in place of its Effort;
-                     1 takes 15 to 30 s
+                     1 takes about 30 s
   -caulk.seed=N      the seed of random executions (default: 0)
   -caulk.details     print the whole verdict of a service that passes, and the
                      calls that it has reached

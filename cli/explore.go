@@ -43,7 +43,7 @@ Exit status:
      effort of a service can; or an agent halts while a liveness
      property is pending
 
-If a search does not end soon, add --effort 1. caulk then divides 15 to 30 s among the complete search, hunts for deep violations, smaller settings, and a proof on a set.
+If a search does not end soon, add --effort 1. caulk then divides about 30 s among the complete search, hunts for deep violations, smaller settings, and a proof on a set.
 
 A random search is never complete: it needs a limit, and exits with 3 if it finds no violation.
 
@@ -53,7 +53,7 @@ The first interrupt ends the search with a report, and leaves a second for the o
 		Examples: []command.Example{
 			{Doc: "search for a violation"},
 			{Doc: "draw it: the states, and the messages that lead there", Flags: "--svg states.svg --sequence path.svg"},
-			{Doc: "allow more faults, and get the best answer in 15 to 30 s", Flags: "--faults --effort 1"},
+			{Doc: "allow more faults, and get the best answer in about 30 s", Flags: "--faults --effort 1"},
 		},
 		Action: explore,
 	}
