@@ -121,6 +121,35 @@ func TestLivenessOnASetAssumesArrivals(t *testing.T) {
 	}
 }
 
+func TestLivenessOnALossySetAssumesRepetitions(t *testing.T) {
+	// Nobody retries, so only a repetition can give the agent its third message.
+	counter := scripted[int, int]{
+		fresh: func(self model.ID, _ int) (int, []model.Message[int]) {
+			return 0, slices.Concat(send(self, 0), send(self, 1))
+		},
+		receive: func(s int, _ model.Message[int]) (int, []model.Message[int]) { return min(s+1, 3), nil },
+	}
+	hasThree := func(v model.View) bool { return model.StateOf[int](v, 1) == 3 }
+	for _, c := range []struct {
+		network model.Network
+		budgets map[model.Budget]int
+		verdict explorer.Verdict
+	}{
+		{model.Set, map[model.Budget]int{model.Drops: 1}, explorer.Holds},
+		{model.Set, nil, explorer.Violated},
+		{model.Bag, map[model.Budget]int{model.Drops: 1}, explorer.Violated},
+	} {
+		r := explore(t, model.System{
+			Agents: []model.Node{model.Of(counter)}, Network: c.network, Lossy: true, Budgets: c.budgets,
+			Properties: []model.Property{model.Eventually("three", hasThree)},
+		}, explorer.Options{})
+		assumes := slices.Contains(r.Assumptions, "the network repeats every message that it has not lost")
+		if r.Verdict != c.verdict || assumes != (c.verdict == explorer.Holds) {
+			t.Errorf("%s, %v: %s, assuming %q", c.network, c.budgets, r.Verdict, r.Assumptions)
+		}
+	}
+}
+
 func TestALoopNamesTheTimerThatItStarves(t *testing.T) {
 	echo := scripted[string, int]{
 		fresh:   func(self model.ID, _ int) (string, []model.Message[int]) { return "", send(self, 0) },

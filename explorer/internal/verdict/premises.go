@@ -89,10 +89,17 @@ func premisesOfVersions(sys *model.System) (clauses []string) {
 // need not arrive: in a fair run, and at an end, each has arrived.
 func (r premises) arrivals() []string {
 	needsArrivals := r.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() || p.ByEnd() })
-	if sys := r.Sys.Model; sys.Network != model.Set || sys.Lossy || !needsArrivals {
+	sys := r.Sys.Model
+	_, limitsDrops := sys.Budgets[model.Drops]
+	switch {
+	case sys.Network != model.Set || !needsArrivals:
 		return nil
+	case !sys.Lossy:
+		return []string{"every message arrives in the end"}
+	case limitsDrops: // once the drops are used up, an old message can do the job of a retry
+		return []string{"the network repeats every message that it has not lost"}
 	}
-	return []string{"every message arrives in the end"}
+	return nil
 }
 
 // strongFairness returns an assumption if a property of infinite runs can rest on it, as one that needs a retry to get through any number of losses.
