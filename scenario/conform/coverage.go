@@ -124,7 +124,7 @@ func (c *checker) untried(tried map[string]bool) (kinds []string) {
 		add(agent.Persists(), of(model.Restart))
 		add(agent.Persists() && c.canInterrupt, tornKind)
 		add(agent.Persists() && !c.canInterrupt, tornKind+" (the adapter is no Interrupter)")
-		add(tried[tornKind] && !agent.CanInterrupt(), "an event after "+tornKind+" (the agent has no method Writes)")
+		add(tried[tornKind], "an event after "+tornKind+" (unless it leaves one of the agent's Writes)")
 		add(agent.Buffers(), of(model.PowerFailure))
 	}
 	return kinds

@@ -189,6 +189,10 @@ func TestAPassSaysThatNoEventFollowsACrash(t *testing.T) {
 		a.interrupt = func(_ model.Move, writes int) ([]message, bool) { return nil, writes == 0 }
 	})
 	wantIn(t, resultOf(t, sys, node, little), "never tried: a wipe, an event after a crash between writes")
+
+	withWrites := banking("") // a node can make more writes than these
+	restarts(&withWrites)
+	wantIn(t, resultOf(t, withWrites, bankWith(""), little), "an event after a crash between writes")
 }
 
 func readingOnly(mistake string, copy func(to *account, from account)) subject {
