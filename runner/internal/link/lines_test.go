@@ -69,8 +69,21 @@ func (l *line) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	l.largest = max(l.largest, size)
 	l.serve(w, httptest.NewRequest(http.MethodPost, "/", bytes.NewReader(body)))
+	switch w.Code {
+	case hangs:
+		<-r.Context().Done()
+		return nil, context.Cause(r.Context())
+	case closes:
+		return nil, io.EOF
+	}
 	return w.Result(), nil
 }
+
+// With one of these in place of a status, a server gives no response.
+const (
+	hangs  = 998
+	closes = 999
+)
 
 func (l *line) asOwnServer(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
@@ -198,7 +211,7 @@ func tersely(serve http.HandlerFunc, status int) http.HandlerFunc {
 }
 
 func TestAServerErrorCountsAsARefusalOnlyIfItRepeats(t *testing.T) {
-	for proxies, status := range map[int]int{2: http.StatusServiceUnavailable, 3: http.StatusBadGateway, 8: http.StatusInternalServerError} {
+	for proxies, status := range map[int]int{2: http.StatusServiceUnavailable, 3: http.StatusBadGateway, 4: closes, 8: http.StatusInternalServerError} {
 		onLine(t, fmt.Sprint(status), func(l *line) {
 			requests := 0
 			l.serve = func(w http.ResponseWriter, _ *http.Request) { // one has no route, and the others are down
@@ -257,7 +270,16 @@ func TestABalancerWithBrokenProxiesLosesNothing(t *testing.T) {
 
 func TestAFailingProxyBlocksNothing(t *testing.T) {
 	for _, refusal := range []int{http.StatusBadRequest, http.StatusInternalServerError} {
-		for _, c := range []struct{ every, failure int }{{2, 502}, {3, 502}, {4, 502}, {2, 504}, {3, 504}, {4, 504}, {5, 504}} {
+		for _, c := range []struct{ every, failure int }{
+			{2, 502}, {3, 502}, {4, 502},
+			{2, 504}, {3, 504}, {4, 504}, {5, 504},
+			{2, closes}, {3, closes}, {4, closes},
+			{2, hangs}, {3, hangs}, {4, hangs},
+		} {
+			within := time.Minute
+			if c.failure == hangs { // each probe of a series can have to wait
+				within += usualSeries * stallTime
+			}
 			onLine(t, fmt.Sprint(refusal, c), func(l *line) {
 				requests := 0
 				l.serve = func(w http.ResponseWriter, r *http.Request) {
@@ -269,7 +291,7 @@ func TestAFailingProxyBlocksNothing(t *testing.T) {
 					tersely(l.asOwnServer, refusal)(w, r)
 				}
 				for size := range 3 {
-					l.expect(l.send(time.Minute, size), size)
+					l.expect(l.send(within, size), size)
 				}
 			})
 		}
@@ -277,11 +299,15 @@ func TestAFailingProxyBlocksNothing(t *testing.T) {
 }
 
 func TestTheLogTellsOfProbesThatAProxyStops(t *testing.T) {
-	for _, status := range []int{http.StatusGatewayTimeout, http.StatusFound} {
+	for status, want := range map[int]string{
+		http.StatusGatewayTimeout: "with the status 504",
+		http.StatusFound:          "with the status 302",
+		hangs:                     "does not answer an invalid packet",
+	} {
 		onLine(t, fmt.Sprint(status), func(l *line) {
 			l.serve = tersely(l.asOwnServer, status)
 			l.send(time.Minute, 1)
-			if !strings.Contains(l.log.String(), fmt.Sprint("with the status ", status)) {
+			if !strings.Contains(l.log.String(), want) {
 				l.t.Errorf("the log is %q", l.log)
 			}
 		})

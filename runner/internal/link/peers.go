@@ -111,7 +111,8 @@ func (r *route) send(ctx context.Context, packet []byte) error {
 		body, end := r.nextBody(packet, at)
 		err := r.post(ctx, body)
 		answer := responseIn(err)
-		lacksPieces := answer.knowsNoPieces() || (answer.isRefusal() && !r.sendsStamps)
+		isRefused := answer.isRefusal() || r.isBrokenOff(ctx, err)
+		lacksPieces := answer.knowsNoPieces() || (isRefused && !r.sendsStamps)
 		isPeerGone := answer.says(wire.ErrMissingPiece.Error()) || r.n.claimsUndelivered(err) || ctx.Err() != nil
 		switch {
 		case err == nil:
@@ -121,7 +122,7 @@ func (r *route) send(ctx context.Context, packet []byte) error {
 				return cmp.Or(doubt, err)
 			}
 		case at == 0 && end < len(packet) && lacksPieces:
-			return r.sendWhole(ctx, packet, answer)
+			return r.sendWhole(ctx, packet, err)
 		case at == 0, isPeerGone, pause > MaxPause:
 			return cmp.Or(doubt, err)
 		default:
@@ -149,19 +150,20 @@ func (r *route) nextBody(packet []byte, at int) (body []byte, end int) {
 }
 
 // sendWhole sends a packet whose first piece was refused.
-func (r *route) sendWhole(ctx context.Context, packet []byte, toPiece response) error {
+func (r *route) sendWhole(ctx context.Context, packet []byte, refusal error) error {
 	if len(packet) <= port.MaxPacket {
 		err := r.post(ctx, packet)
 		if !responseIn(err).isTooLarge() {
 			return err
 		}
 	}
+	toPiece := responseIn(refusal)
 	if !toPiece.knowsNoPieces() { // the peer behind a proxy can be down
 		if toPiece.status == http.StatusBadRequest && r.refusesProbe {
 			r.log().PrintOnce(r.address, "the messages to agent %d wait behind one that is too large for a request, and whose pieces are refused: "+
 				"upgrade that node, or let its server answer with the text of the error of Node.Receive", r.to)
 		}
-		return toPiece
+		return refusal
 	}
 	r.log().PrintOnce(r.address, "agent %d takes no large message in pieces: if it runs an earlier caulk, upgrade it", r.to)
 	return errTooLarge

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
+	"os"
 
 	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/timers"
@@ -163,14 +165,29 @@ func (r *route) probeUntilClear(ctx context.Context) response {
 	}
 }
 
-// sendProbe returns the zero value if it gets no response. Its error says nothing about the packet.
-// It tries once more after the response of a proxy: a probe follows a packet at once, so a limit of
-// the rate, or the turns of a balancer, can stop every first try.
+// sendProbe returns the zero value if it learns nothing about the server. It tries once more after
+// a timeout or the response of a proxy: a probe follows a packet at once, so a limit of the rate,
+// or the turns of a balancer, can stop every first try.
 func (r *route) sendProbe(ctx context.Context) response {
-	answer, _ := r.request(ctx, []byte(probe))
-	if answer.isOfProxy() {
+	answer, err := r.request(ctx, []byte(probe))
+	if answer.isOfProxy() || errors.Is(err, os.ErrDeadlineExceeded) {
 		timers.Sleep(ctx, MaxPause, nil)
-		answer, _ = r.request(ctx, []byte(probe))
+		answer, err = r.request(ctx, []byte(probe))
+	}
+	switch {
+	case r.isBrokenOff(ctx, err):
+		answer.status = http.StatusBadGateway // as a proxy in front of that server would report it
+	case answer.status == 0 && errors.Is(err, os.ErrDeadlineExceeded):
+		r.log().PrintOnce(r.address, "%s does not answer an invalid packet in time, so the messages to agent %d wait: "+
+			"check any proxy; your own server must answer an error of Node.Receive with 400", r.address, r.to)
 	}
 	return answer
+}
+
+// isBrokenOff reports whether the connection of a request has ended without a response. That is the
+// only refusal of a server that panics on an error of Node.Receive.
+func (r *route) isBrokenOff(ctx context.Context, err error) bool {
+	_, lacksResponse := errors.AsType[*url.Error](err)
+	hasGivenUp := ctx.Err() != nil || errors.Is(err, os.ErrDeadlineExceeded)
+	return lacksResponse && !hasGivenUp && !r.n.claimsUndelivered(err)
 }
