@@ -314,6 +314,17 @@ func TestTheLogTellsOfProbesThatAProxyStops(t *testing.T) {
 	}
 }
 
+// The whole packet would take every turn of the proxy that works.
+func TestABrokenConnectionAloneRefusesNoPiece(t *testing.T) {
+	onLine(t, "before any response", func(l *line) {
+		l.serve = func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(closes) }
+		l.expect(l.send(time.Minute, 2<<20))
+		if l.largest != firstSize {
+			l.t.Errorf("the largest request has %d bytes, want %d", l.largest, firstSize)
+		}
+	})
+}
+
 // A node that is stopping refuses pieces, too.
 func TestAMessageWaitsIfItsPiecesAreRefusedWithoutAReason(t *testing.T) {
 	onLine(t, "until an upgrade", func(l *line) {

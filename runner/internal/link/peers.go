@@ -111,7 +111,8 @@ func (r *route) send(ctx context.Context, packet []byte) error {
 		body, end := r.nextBody(packet, at)
 		err := r.post(ctx, body)
 		answer := responseIn(err)
-		isRefused := answer.isRefusal() || r.isBrokenOff(ctx, err)
+		mayHavePanicked := r.refusesProbe && r.isBrokenOff(ctx, err)
+		isRefused := answer.isRefusal() || mayHavePanicked
 		lacksPieces := answer.knowsNoPieces() || (isRefused && !r.sendsStamps)
 		isPeerGone := answer.says(wire.ErrMissingPiece.Error()) || r.n.claimsUndelivered(err) || ctx.Err() != nil
 		switch {
