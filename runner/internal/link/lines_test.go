@@ -314,14 +314,35 @@ func TestTheLogTellsOfProbesThatAProxyStops(t *testing.T) {
 	}
 }
 
-// The whole packet would take every turn of the proxy that works.
-func TestABrokenConnectionAloneRefusesNoPiece(t *testing.T) {
+// If each broken connection were a refusal, whole packets would take every turn of the proxy that
+// works.
+func TestPiecesPassABalancerThatBreaksConnections(t *testing.T) {
+	for proxies := 2; proxies <= 7; proxies++ { // a later piece gets no more tries
+		onLine(t, fmt.Sprint(proxies), func(l *line) {
+			requests, isDown := 0, true
+			l.serve = func(w http.ResponseWriter, r *http.Request) {
+				requests++
+				switch {
+				case isDown, requests%proxies != 0:
+					w.WriteHeader(closes)
+				case r.ContentLength > firstSize:
+					w.WriteHeader(http.StatusRequestEntityTooLarge)
+				default:
+					l.asOwnServer(w, r)
+					io.WriteString(w, stampsPrefix) // as a node
+				}
+			}
+			l.expect(l.send(time.Minute, 100_000))
+			isDown = false
+			l.expect(l.send(10*time.Minute), 100_000)
+		})
+	}
+}
+
+func TestAServerThatPanicsOnPiecesGetsALargeFirstMessage(t *testing.T) {
 	onLine(t, "before any response", func(l *line) {
-		l.serve = func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(closes) }
-		l.expect(l.send(time.Minute, 2<<20))
-		if l.largest != firstSize {
-			l.t.Errorf("the largest request has %d bytes, want %d", l.largest, firstSize)
-		}
+		l.serve = tersely(l.withoutPieces, closes)
+		l.expect(l.send(time.Minute, 100_000, 1), 100_000, 1)
 	})
 }
 

@@ -38,6 +38,7 @@ type route struct {
 	sendsStamps  bool // the last confirmation had them, so the peer knows pieces
 	refusesProbe bool // see takeEmptyResponse
 	doubtsLeft   int  // of the present series; see usualSeries
+	breaksInRow  int  // how many of the last packets and pieces were broken off
 }
 
 func (r *route) log() *nodelog.Log { return r.n.c.Log.With("peer", r.to) }
@@ -111,8 +112,7 @@ func (r *route) send(ctx context.Context, packet []byte) error {
 		body, end := r.nextBody(packet, at)
 		err := r.post(ctx, body)
 		answer := responseIn(err)
-		mayHavePanicked := r.refusesProbe && r.isBrokenOff(ctx, err)
-		isRefused := answer.isRefusal() || mayHavePanicked
+		isRefused := answer.isRefusal() || r.mayHavePanicked()
 		lacksPieces := answer.knowsNoPieces() || (isRefused && !r.sendsStamps)
 		isPeerGone := answer.says(wire.ErrMissingPiece.Error()) || r.n.claimsUndelivered(err) || ctx.Err() != nil
 		switch {
@@ -175,6 +175,11 @@ func (r *route) post(ctx context.Context, body []byte) error {
 	began := time.Now()
 	answer, err := r.request(ctx, body)
 	took := time.Since(began)
+	if r.isBrokenOff(ctx, err) {
+		r.breaksInRow++
+	} else {
+		r.breaksInRow = 0
+	}
 	if err == nil {
 		err = r.takeResponse(ctx, answer)
 	}

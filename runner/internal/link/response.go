@@ -191,3 +191,15 @@ func (r *route) isBrokenOff(ctx context.Context, err error) bool {
 	hasGivenUp := ctx.Err() != nil || errors.Is(err, os.ErrDeadlineExceeded)
 	return lacksResponse && !hasGivenUp && !r.n.claimsUndelivered(err)
 }
+
+// A balancer can break connections in turns, and its proxy that works can be unable to take a whole
+// packet. So while the server is unknown, only the last of this many breaks counts as a refusal.
+const breaksOfRefusal = 8
+
+// mayHavePanicked reports whether the break of the last request counts as a refusal.
+func (r *route) mayHavePanicked() bool {
+	if r.breaksInRow == 0 {
+		return false
+	}
+	return r.refusesProbe || r.breaksInRow%breaksOfRefusal == 0
+}
