@@ -1,13 +1,21 @@
 package scenario
 
 import (
+	"cmp"
+	"fmt"
+	"maps"
 	"reflect"
+	"slices"
 
+	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
 
-// This file has what a Case.Change needs: a system that no other case shares, and a comparison.
+// This file has what a Case.Change needs: a system that no other case shares, a comparison, and a report
+// that does not believe the parameters which a Change has set.
 
 const unchangedNote = "Change has changed nothing that caulk can compare: if it calls a method that returns a copy, " +
 	"assign the result, as in *sys = sys.WithFaults()"
@@ -65,4 +73,44 @@ func isSameSystem(a, b model.System) bool {
 		return sys
 	}
 	return smaller.Difference(&a, &b) == "" && reflect.DeepEqual(dataOf(a), dataOf(b))
+}
+
+// isSameExceptParams is isSameSystem, but ignores the parameters.
+func isSameExceptParams(a, b model.System) bool {
+	a.Params, b.Params = nil, nil
+	return isSameSystem(a, b)
+}
+
+// edits describes the parameters that were set after a system was made. No search has used their values,
+// unless the test has also replaced the agents to match them, which caulk cannot know.
+type edits struct {
+	names      []string // sorted
+	isSameCode bool
+}
+
+// editedParams compares a system with the system that an Algorithm has made, or else with the given system.
+func editedParams(given, sys model.System) edits {
+	made := cmp.Or(sys.Original(), &given)
+	e := edits{isSameCode: slices.EqualFunc(made.Agents, sys.Agents, call.IsCopy)}
+	for _, name := range slices.Sorted(maps.Keys(sys.Params)) {
+		if value, isKnown := made.Params[name]; !isKnown || value != sys.Params[name] {
+			e.names = append(e.names, name)
+		}
+	}
+	return e
+}
+
+// removeFrom leaves the parameters out of a report.
+func (e edits) removeFrom(r *explorer.Report) {
+	if len(e.names) == 0 {
+		return
+	}
+	r.Params = maps.Clone(r.Params)
+	for _, name := range e.names {
+		delete(r.Params, name)
+	}
+	if e.isSameCode {
+		r.Notes = append(r.Notes, fmt.Sprintf("the verdict leaves out %s, because a new value in System.Params changes no agent: set Config.Params, with an Algorithm",
+			printable.Enumerate(e.names, "and")))
+	}
 }

@@ -34,7 +34,8 @@ func selected(t *testing.T, variants ...string) (variant string, isCommand bool)
 }
 
 // runCommand runs the caulk command on a system and exits. variant follows the name of the test, and can be empty.
-func runCommand(t *testing.T, variant string, sys model.System, o explorer.Options) {
+// Reports leave out the edited parameters.
+func runCommand(t *testing.T, variant string, sys model.System, o explorer.Options, edited ...string) {
 	t.Helper()
 	setting := trace.SettingOf(&sys)
 	setting.From = "" // the system already has that state
@@ -42,13 +43,13 @@ func runCommand(t *testing.T, variant string, sys model.System, o explorer.Optio
 		Name:     t.Name() + variant,
 		Scenario: &servicetest.Scenario{Setting: setting, Flags: searchFlags(o), Properties: o.Properties},
 		Open: func(name string, _ time.Duration) (model.Algorithm, func(), error) {
-			return algorithmOf(name, sys, o.Algorithm), func() {}, nil
+			return algorithmOf(name, sys, o.Algorithm, edited...), func() {}, nil
 		},
 	}))
 }
 
 // algorithmOf returns an algorithm that makes a system. It has other sizes only if maker, which can be nil, has made the system.
-func algorithmOf(name string, sys model.System, maker *model.Algorithm) model.Algorithm {
+func algorithmOf(name string, sys model.System, maker *model.Algorithm, edited ...string) model.Algorithm {
 	if _, changed := smaller.New(&sys, maker, smaller.Sizes); maker != nil && changed == nil {
 		a := *maker
 		a.Name, a.Twins = name, nil
@@ -63,7 +64,8 @@ func algorithmOf(name string, sys model.System, maker *model.Algorithm) model.Al
 	a := model.Algorithm{Name: name, Make: func(model.Config) model.System { return sys }}
 	for _, param := range slices.Sorted(maps.Keys(sys.Params)) {
 		value := sys.Params[param]
-		a.Params = append(a.Params, model.Param{Name: param, Default: value, Min: value, Max: value})
+		isLeftOut := slices.Contains(edited, param) // a stored path can name a local parameter, but a system with its default does not
+		a.Params = append(a.Params, model.Param{Name: param, Default: value, Min: value, Max: value, IsLocal: isLeftOut})
 	}
 	return a
 }

@@ -31,13 +31,20 @@ func (c Case) made() (_ Case, notes []string, _ error) {
 	case isSet(c.Config):
 		return c, nil, errors.New("the case has a Config but no Algorithm: set Case.Algorithm in place of System")
 	}
+	given := c.System
 	if c.Change != nil {
-		before := ownCopy(c.System)
+		given = ownCopy(c.System)
 		c.System = ownCopy(c.System)
 		c.Change(&c.System)
-		if isSameSystem(before, c.System) {
+		if isSameSystem(given, c.System) {
 			notes = []string{unchangedNote}
 		}
+	}
+	c.edited = editedParams(given, c.System)
+	if c.Algorithm != nil && len(c.edited.names) > 0 && isSameExceptParams(given, c.System) {
+		name := c.edited.names[0]
+		return c, nil, fmt.Errorf("the Change of the case sets only Params, which reports print, but which no agent reads: set Config.Params to map[string]int{%q: %d}",
+			name, c.System.Params[name])
 	}
 	return c, notes, nil
 }

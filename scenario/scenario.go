@@ -38,7 +38,12 @@ type Case struct {
 	// Restart, Crash, Network, Lossy, TimersLast and SlowRestarts. After a change of Cuts, Upgrade,
 	// Drift or any code, an effort lowers only budgets, and a note says so. So choose properties with
 	// Options.Properties.
+	//
+	// To change a parameter, set Config.Params. System.Params only describes a system. So a case with an
+	// Algorithm fails if Change edits nothing else, and otherwise its report leaves those parameters out.
 	Change func(sys *model.System)
+
+	edited edits // see made
 }
 
 // Want is the expected report. Fields with their zero value are not checked. So set Verdict: a
@@ -161,7 +166,7 @@ func Run(t *testing.T, cases []Case) {
 				t.Fatal(printable.Line(err.Error()))
 			}
 			if isCommand {
-				runCommand(t, "", c.System, c.Options)
+				runCommand(t, "", c.System, c.Options, c.edited.names...)
 			}
 			finish := outcome.Begin(t, nameOf(t), 1)
 			failure := inParallel(t, func(interrupt context.Context) string {
@@ -208,6 +213,7 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration, 
 	}
 	if report != nil {
 		report.Notes = append(report.Notes, notes...)
+		c.edited.removeFrom(report)
 	}
 	record(t, "", nameOf(t), &c.System, report, failure)
 	if failure == "" {

@@ -26,7 +26,8 @@ func (s *Space) use(algorithm *model.Algorithm) error {
 	if err != nil {
 		return err
 	}
-	if s.sys.Original() == nil || s.sys.Name != made.Name || !maps.Equal(s.sys.Params, made.Params) {
+	hasItsParams := s.sys.Original() != nil && maps.Equal(s.sys.Params, s.sys.Original().Params) && maps.Equal(s.sys.Params, made.Params)
+	if !hasItsParams || s.sys.Name != made.Name {
 		return fmt.Errorf("the system was not made by %s with these parameters: make it with Algorithm.System", algorithm.Name)
 	}
 	original := *s.sys.Original() // a new system has other closures, but its data must be equal
