@@ -40,6 +40,7 @@ const (
 	CaveatPreventedFault CaveatKind = "prevented-fault" // the assumptions prevent one of several allowed kinds of faults
 	CaveatIdleTimer      CaveatKind = "idle-timer"      // a timer that is allowed to expire never does
 	CaveatIgnoredActions CaveatKind = "ignored-actions" // an agent has no method Actions, but another with its signature
+	CaveatIgnoredNotices CaveatKind = "ignored-notices" // connections can break, but an agent's method Disconnected is declared wrongly, and is never called
 	CaveatIdleObserver   CaveatKind = "idle-observer"   // the observer has recorded nothing
 	CaveatHalt           CaveatKind = "halt"            // an agent halts, and nothing was explored from there
 	CaveatPlainGo        CaveatKind = "plain-go"        // runs as plain Go differ from those of the search, whose handlers get copies

@@ -64,7 +64,7 @@ func TestMergedShardsSayThatDisconnectedNeverRan(t *testing.T) {
 	var shards []*explorer.Report
 	for number := 1; number <= 2; number++ {
 		o := explorer.Options{Search: explorer.Random, MaxStates: 10, Shard: explorer.Shard{Number: number, Of: 2}}
-		shards = append(shards, explore(t, connectedPair(model.Of(mourner{}), 0), o))
+		shards = append(shards, explore(t, restartingMourner(), o))
 	}
 	says := func() bool {
 		r, err := explorer.Merge(shards)
@@ -79,10 +79,46 @@ func TestMergedShardsSayThatDisconnectedNeverRan(t *testing.T) {
 	}
 }
 
-func TestANewProcessIsToldOfAPeerThatIsGone(t *testing.T) {
+// restartingMourner returns a system in which only the other agent could be told of the restart.
+func restartingMourner() model.System {
 	sys := connectedPair(model.Of(mourner{}), 0)
 	sys.Restart, sys.Budgets[model.Restarts] = []model.ID{1}, 1
 	sys.Agents[1] = model.Of(untouched{touchy{}})
+	return sys
+}
+
+func TestDisconnectedGetsNoNoteWithoutFaults(t *testing.T) {
+	if r := explore(t, connectedPair(model.Of(mourner{[]model.ID{1}}), 0), explorer.Options{}); strings.Contains(strings.Join(r.Notes, "\n"), "Disconnected") {
+		t.Errorf("the notes are %q", r.Notes)
+	}
+}
+
+type (
+	pointerMourner  struct{ passive }
+	wrongMourner    struct{ passive }
+	misspeltMourner struct{ passive }
+)
+
+func (*pointerMourner) Disconnected(n int, _ model.Break) (int, []model.Message[int]) { return n, nil }
+func (wrongMourner) Disconnected(n int, _ model.ID) (int, []model.Message[int])       { return n, nil }
+func (*misspeltMourner) Disconnect(n int, _ model.Break) (int, []model.Message[int])  { return n, nil }
+
+func TestAMethodDisconnectedThatIsNeverCalled(t *testing.T) {
+	for _, agent := range []model.Node{model.Of(pointerMourner{}), model.Of(wrongMourner{}), model.Of(misspeltMourner{})} {
+		onBag := connectedPair(agent, 0)
+		onBag.Network, onBag.Budgets, onBag.Wipe = model.Bag, nil, []model.ID{1}
+		for i, sys := range []model.System{connectedPair(agent, 1), connectedPair(agent, 0), onBag} {
+			r := explore(t, sys, explorer.Options{})
+			hasCaveat := slices.ContainsFunc(r.Caveats, func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatIgnoredNotices })
+			if canBreak := i == 0; hasCaveat != canBreak || !strings.Contains(strings.Join(r.Notes, "\n"), "Disconnect") {
+				t.Errorf("setting %d has the caveats %v, and the notes %q", i, r.Caveats, r.Notes)
+			}
+		}
+	}
+}
+
+func TestANewProcessIsToldOfAPeerThatIsGone(t *testing.T) {
+	sys := restartingMourner()
 	r := explore(t, sys, explorer.Options{})
 	if r.Violation != nil || !strings.Contains(strings.Join(r.Notes, "\n"), "Disconnected never ran") {
 		t.Errorf("beside a running peer, the verdict is %s, with the notes %q", r.Verdict, r.Notes)

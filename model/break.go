@@ -63,6 +63,9 @@ func (n *node) whyNoNotices() string {
 		return strings.Replace(err.Error(), "would be ignored", "is never called", 1)
 	}
 	t := reflect.TypeOf(n.agent)
+	if t.Kind() != reflect.Pointer {
+		t = reflect.PointerTo(t) // it has the methods of both
+	}
 	for i := 0; i < t.NumMethod() && !n.listens(); i++ {
 		if reflect.Zero(t).Method(i).Type() == n.types.disconnected() {
 			return fmt.Sprintf("has a method %s that takes a model.Break, but only one with the name %s is called", t.Method(i).Name, disconnectedName)

@@ -121,8 +121,13 @@ func TestAMethodThatIsNeverCalledGetsANote(t *testing.T) {
 			t.Fatal(err)
 		}
 		hasNote := slices.ContainsFunc(r.Notes, func(note string) bool { return strings.Contains(note, want) })
-		if r.Verdict != explorer.Holds || !hasNote || len(r.Caveats) > 0 {
-			t.Errorf("%s, with the notes %q and the caveats %v; want only the note %q", r.Verdict, r.Notes, r.Caveats, want)
+		isIgnored := len(r.Caveats) == 1 && r.Caveats[0].Kind == explorer.CaveatIgnoredNotices
+		hasRightCaveats := isIgnored
+		if sys.Network != model.TCP {
+			hasRightCaveats = len(r.Caveats) == 0
+		}
+		if r.Verdict != explorer.Holds || !hasNote || !hasRightCaveats {
+			t.Errorf("%s, with the notes %q and the caveats %v; want the note %q, and on tcp its caveat", r.Verdict, r.Notes, r.Caveats, want)
 		}
 	}
 }

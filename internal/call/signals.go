@@ -14,12 +14,15 @@ import (
 // HasNotices reports whether an agent of a system is told of broken connections.
 func HasNotices(sys *model.System) bool { return len(Listeners(sys)) > 0 }
 
-// CanNotice reports whether a system also allows a move that breaks a connection. On tcp, every
-// fault does, and so does the recovery of an agent that is down in a snapshot.
-func CanNotice(sys *model.System) bool {
+// CanNotice reports whether a system also allows a move that breaks a connection.
+func CanNotice(sys *model.System) bool { return HasNotices(sys) && CanBreak(sys) }
+
+// CanBreak reports whether a system allows a move that breaks a connection. On tcp, every fault
+// does, and so does the recovery of an agent that is down in a snapshot.
+func CanBreak(sys *model.System) bool {
 	hasFaults := slices.ContainsFunc(model.Faults(), func(f model.Fault) bool { return f.Allowed(sys) })
 	canRecover := sys.Snapshot != nil && slices.ContainsFunc(sys.Snapshot.Locals, func(l model.Local) bool { return l.Down })
-	return HasNotices(sys) && (hasFaults || canRecover)
+	return sys.Network == model.TCP && (hasFaults || canRecover)
 }
 
 // Listeners returns the agents of a system that are told of broken connections.

@@ -35,6 +35,7 @@ const (
 	PreventedFault   Kind = "prevented-fault"
 	IdleTimer        Kind = "idle-timer"
 	IgnoredActions   Kind = "ignored-actions"
+	IgnoredNotices   Kind = "ignored-notices"
 	IdleObserver     Kind = "idle-observer"
 	Halt             Kind = "halt"
 	PlainGo          Kind = "plain-go"
@@ -278,6 +279,7 @@ func (j *judge) checkSystem() {
 	j.checkNotices()
 	j.checkTimers()
 	j.checkActions()
+	j.checkIgnoredNotices()
 	if sys.Observer != nil && !e.HasRecorded {
 		text := j.add(IdleObserver, "", "the observer has never recorded anything: let it see the events that the properties need")
 		j.Notes = append(j.Notes, text)

@@ -23,9 +23,23 @@ func (j *judge) noteIgnoredNotices() {
 		if clause == "" {
 			continue
 		}
-		note := fmt.Sprintf("the agent %s %s", audit.AgentType(node), clause)
+		note := aboutAgent(node, clause)
 		if !slices.Contains(j.Notes, note) {
 			j.Notes = append(j.Notes, note)
+		}
+	}
+}
+
+func aboutAgent(node model.Node, clause string) string {
+	return fmt.Sprintf("the agent %s %s", audit.AgentType(node), clause)
+}
+
+// checkIgnoredNotices adds a caveat for each type of agents that would be told of breaks, if its
+// method Disconnected were declared correctly. It has the text of the note, so a report prints it once.
+func (j *judge) checkIgnoredNotices() {
+	for _, node := range j.sys.Agents {
+		if clause := audit.IgnoredNotices(node); clause != "" && call.CanBreak(j.sys) {
+			j.addAbout(Caveat{Kind: IgnoredNotices, Subject: fmt.Sprint(audit.AgentType(node))}, "%s", aboutAgent(node, clause))
 		}
 	}
 }
@@ -33,7 +47,7 @@ func (j *judge) noteIgnoredNotices() {
 // checkNotices says if Disconnected has never run, or if the system can tell the model's breaks from
 // real ones.
 func (j *judge) checkNotices() {
-	if !call.HasNotices(j.sys) {
+	if !call.CanNotice(j.sys) {
 		return
 	}
 	if !j.Evidence.Notices.HasRun {
