@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/sys/deadline"
 	"github.com/caulk-go/caulk/internal/sys/memory"
@@ -25,7 +26,8 @@ import (
 // the paths and the diagrams.
 type reporter struct {
 	retracer
-	mode mode
+	mode   mode
+	agents *call.Agents // as they were before the searches; can be nil
 
 	// Both are nil if the search is the only one.
 	answer  *effort.Answer
@@ -95,6 +97,9 @@ func (r *reporter) assemble() (*Report, error) {
 	report.Assumptions = append(report.Assumptions, d.Assumptions...)
 	report.Notes = append(report.Notes, slices.Concat(d.Notes, plainNotes, sweeps.Notes(r.Ctx))...)
 	report.NeverHappened = d.NeverHappened
+	if err := r.checkPurity(); err != nil { // last, because the earlier checks know more about a cause
+		return nil, err
+	}
 	r.addCosts(report)
 	return report, nil
 }

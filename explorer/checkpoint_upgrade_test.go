@@ -1,6 +1,7 @@
 package explorer_test
 
 import (
+	"bytes"
 	"errors"
 	"os"
 	"path/filepath"
@@ -16,7 +17,7 @@ import (
 )
 
 // Releases have written the files. Those called again-* have the first layout of v1, or lack power failures
-// between two writes.
+// between two writes, or lack the notices of a new process.
 func TestCheckpointsOfReleases(t *testing.T) {
 	longtest.Require(t)
 	files, _ := filepath.Glob("testdata/checkpoints/*.checkpoint")
@@ -62,6 +63,39 @@ func TestCheckpointsOfReleases(t *testing.T) {
 				t.Errorf("with another setting: %v", err)
 			}
 		})
+	}
+}
+
+func TestAnOutdatedCheckpointIsNeverOverwritten(t *testing.T) {
+	old, err := os.ReadFile("testdata/checkpoints/again-resend.checkpoint")
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(t.TempDir(), "search")
+	others := []byte("the file of another search")
+	if err := errors.Join(os.WriteFile(file, old, 0o600), os.WriteFile(file+".old", others, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	saved, err := explorer.ReadCheckpoint(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	a, _ := model.FindAlgorithm(algos.All(), saved.Setting.Algo)
+	sys, err := saved.Setting.System(a)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := explore(t, sys, explorer.Options{Resume: file, Checkpoint: file, MaxStates: 10})
+	if notes := strings.Join(r.Notes, "\n"); !strings.Contains(notes, "search.old2") {
+		t.Errorf("the notes are %q", notes)
+	}
+	if r := explore(t, sys, explorer.Options{Resume: file, Checkpoint: file, MaxStates: 20}); strings.Contains(strings.Join(r.Notes, "\n"), "searched again") {
+		t.Errorf("the new checkpoint is not continued: %q", r.Notes)
+	}
+	for name, want := range map[string][]byte{file + ".old": others, file + ".old2": old} {
+		if got, err := os.ReadFile(name); err != nil || !bytes.Equal(got, want) {
+			t.Errorf("%s has changed, or cannot be read: %v", name, err)
+		}
 	}
 }
 

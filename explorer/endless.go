@@ -70,7 +70,7 @@ func (r *reporter) spenderOfEndless() *spender {
 	o.Aim = cmp.Or(o.Aim, AimAtHolds)
 	o.Progress = func(Progress) { r.ShowProgress() }
 	x, _ := newSpender(r.Ctx, r.Sys.Model, o, effort.Unit) // the search has been prepared with these options
-	x.asked = r.Search
+	x.asked, x.agents = r.Search, r.agents
 	x.started = time.Now().Add(r.Earlier - r.Elapsed())
 	x.question.Space = nil // the report must be about the system itself
 	return x

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
+	"github.com/caulk-go/caulk/explorer/internal/checkpoint"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
@@ -21,6 +22,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/renamed"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/sys/sweeps"
+	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -114,10 +116,25 @@ func exploreIn(ctx context.Context, sys model.System, o Options, mode mode) (*Re
 	if !errors.Is(err, bfs.ErrOutdated) {
 		return r, err
 	}
+	return exploreAgain(ctx, sys, o, mode)
+}
+
+// exploreAgain searches from the start, in place of a checkpoint whose states cannot be used. The
+// release that has written the checkpoint can still continue it, so it is never overwritten.
+func exploreAgain(ctx context.Context, sys model.System, o Options, mode mode) (*Report, error) {
+	note := "the checkpoint is from an earlier version of caulk, and its states cannot be used: its setting was searched again from the start"
+	if wholefile.IsSame(o.Resume, o.Checkpoint) {
+		kept, err := checkpoint.SetAside(o.Resume)
+		if err != nil {
+			return nil, bfs.CannotResume(o.Resume, fmt.Errorf("%w, and it cannot be kept under another name (%s): write the new checkpoint to another file",
+				bfs.ErrOutdated, wholefile.Bare(err)))
+		}
+		note += ", and the old file is kept as " + kept
+	}
 	o.Resume = ""
-	r, err = exploreIn(ctx, sys, o, mode)
+	r, err := exploreIn(ctx, sys, o, mode)
 	if r != nil {
-		r.Notes = append(r.Notes, "the checkpoint is from an earlier version of caulk, and its states cannot be used: its setting was searched again from the start")
+		r.Notes = append(r.Notes, note)
 	}
 	return r, err
 }
@@ -236,7 +253,7 @@ func explore(s *search.Search, o Options, mode mode) (r *Report, err error) {
 		o.Search = BFS
 		s.Notes = append(s.Notes, "the search was breadth first instead, because it does not stop at a violation")
 	}
-	rep := &reporter{retracer: retracer{Search: s, opts: o}, mode: mode}
+	rep := &reporter{retracer: retracer{Search: s, opts: o}, mode: mode, agents: call.SaveAgents(s.Sys.Model)}
 	s.Progress = rep.progress()
 	r, err = rep.searchOnAsEffort()
 	if r == nil && err == nil {

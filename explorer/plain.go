@@ -36,12 +36,8 @@ func (r *reporter) samplePlainGo() (f plainFindings, err error) {
 		f.notes = []string{"no memory was left for the runs as plain Go, which follow a search"}
 		return f, nil
 	}
-	ctx := r.Ctx
-	if r.opts.MaxTime > 0 { // a search that has used all its time still gets its sample, unless the handlers are very slow
-		var cancel func()
-		ctx, cancel = context.WithTimeout(ctx, max(time.Second, r.opts.MaxTime-r.elapsed()))
-		defer cancel()
-	}
+	ctx, cancel := r.contextOfSample()
+	defer cancel()
 	sys := *r.Sys.Model
 	sys.Properties = r.Checker.Checked()
 	found, err := plain.Sample(ctx, &sys, r.plainOptions())
@@ -65,6 +61,15 @@ func (r *reporter) samplePlainGo() (f plainFindings, err error) {
 		f.notes = []string{"the runs as plain Go, which follow the search, were ended early by an interrupt or the time limit"}
 	}
 	return f, err
+}
+
+// contextOfSample limits the time of a sample that follows the searches. A search that has used all
+// its time still gets its sample, unless the handlers are very slow.
+func (r *reporter) contextOfSample() (context.Context, context.CancelFunc) {
+	if r.opts.MaxTime <= 0 {
+		return context.WithCancel(r.Ctx)
+	}
+	return context.WithTimeout(r.Ctx, max(time.Second, r.opts.MaxTime-r.elapsed()))
 }
 
 // plainOptions returns the limits of the runs. They depend only on counts, which are the same on all machines, and after a checkpoint.

@@ -36,3 +36,17 @@ func (n choosing) AgentType() reflect.Type { return audit.AgentType(n.Node) }
 func (n choosing) IgnoredActions() string  { return audit.IgnoredActions(n.Node) }
 func (n named) IgnoredNotices() string     { return audit.IgnoredNotices(n.Node) }
 func (n choosing) IgnoredNotices() string  { return audit.IgnoredNotices(n.Node) }
+
+func (n *node) Values() []any    { return []any{n.agent} }
+func (n named) Values() []any    { return audit.Values(n.Node) }
+func (n choosing) Values() []any { return audit.Values(n.Node) }
+
+func (n *node) WithValues(next func() any) any { return n.of(next()) }
+func (n named) WithValues(next func() any) any { return named{audit.WithValues(n.Node, next), n.role} }
+
+func (n choosing) WithValues(next func() any) any {
+	for range n.Values() {
+		next()
+	}
+	return n
+}

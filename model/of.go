@@ -18,6 +18,7 @@ func Of[S, M any](agent Agent[S, M]) Node {
 		message: reflect.TypeFor[Message[M]](),
 		action:  reflect.TypeFor[Action[S, M]](),
 	}}
+	n.of = func(other any) Node { return Of(other.(Agent[S, M])) }
 	n.fresh = func(self ID, population []ID, incarnation int) Result {
 		return untyped(agent.Fresh(self, population, incarnation))
 	}

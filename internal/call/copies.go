@@ -38,13 +38,7 @@ func (c *Caller) Outcomes(k model.MoveKind, id model.ID, local string, m *Envelo
 	if c.flatBody && c.flat[id-1] {
 		return c.outcomes(k, id, local, m, spent...)
 	}
-	where := func() Site {
-		site := Site{Agent: id, State: c.formatState(id, local), What: k.Handler(), sys: c.sys}
-		if m != nil {
-			site.Message = c.FormatMessage(*m)
-		}
-		return site
-	}
+	where := func() Site { return c.SiteOf(k, id, local, m) }
 	// A library gets and sends its own copies, of which package live keeps only errors. Its calls are too slow to repeat in vain.
 	if c.IsBound(id) {
 		c.ids.WatchOnlyErrors(true)
@@ -52,6 +46,15 @@ func (c *Caller) Outcomes(k model.MoveKind, id model.ID, local string, m *Envelo
 	}
 	equal := func(a, b []Outcome) bool { return slices.EqualFunc(a, b, c.isSame) }
 	return settle(c, where, equal, func() ([]Outcome, error) { return c.outcomes(k, id, local, m, spent...) })
+}
+
+// SiteOf describes a call of Outcomes.
+func (c *Caller) SiteOf(k model.MoveKind, id model.ID, local string, m *Envelope) Site {
+	site := Site{Agent: id, State: c.formatState(id, local), What: k.Handler(), sys: c.sys}
+	if m != nil {
+		site.Message = c.FormatMessage(*m)
+	}
+	return site
 }
 
 // attempt is the result of a call of user code.

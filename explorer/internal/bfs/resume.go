@@ -57,7 +57,7 @@ func (b *base) resume() (s *space, err error) {
 	}
 	isFormer := search.Gather(b.Peers, r.Former)[0]
 	hasFirstLayout := isFormer && h.Engine != 0
-	canLackNotices := len(h.Listeners) > 0 && h.Revision < 2 // v0.1.8 told a new process of no peer
+	canLackNotices := len(h.Listeners) > 0 && h.Revision < 2 && canDialInVain(b.Sys.Model) // v0.1.8 told a new process of no peer
 	if hasFirstLayout || canLackNotices {
 		r.Close()
 		return nil, ErrOutdated
@@ -76,6 +76,17 @@ func (b *base) resume() (s *space, err error) {
 		err = s.recount()
 	}
 	return s, cmp.Or(err, r.Close())
+}
+
+// canDialInVain reports whether an agent can get a new process while a peer is gone, or is cut off.
+func canDialInVain(sys *model.System) bool {
+	allows := func(budgets ...model.Budget) bool {
+		return slices.ContainsFunc(model.Faults(), func(f model.Fault) bool { return slices.Contains(budgets, f.Budget) && f.Allowed(sys) })
+	}
+	beginsWithOutage := sys.Snapshot != nil // its agents can be down, and its links cut
+	hasNewProcesses := beginsWithOutage || allows(model.Wipes, model.Restarts, model.PowerFailures, model.Upgrades, model.Rollbacks)
+	hasOutages := beginsWithOutage || sys.SlowRestarts || allows(model.Crashes, model.Partitions)
+	return hasNewProcesses && hasOutages
 }
 
 // open opens a checkpoint of the first process. The others receive it from there.

@@ -35,6 +35,7 @@ type Checker struct {
 
 	projections  []*Projection // by property, or nil
 	hasProjected []bool        // by property: it has offered a projector, which can be of no use
+	samples      []sample      // by property
 }
 
 // NewChecker returns a checker for the properties with the given names, or for all if names is nil.
@@ -44,6 +45,7 @@ func NewChecker(sys global.System, names []string) (*Checker, error) {
 	c.Parts.checker = c
 	c.projections = make([]*Projection, len(chosen))
 	c.hasProjected = make([]bool, len(chosen))
+	c.samples = make([]sample, len(chosen))
 	sys.Assumed = c.NoteFault
 	return c, err
 }
@@ -108,6 +110,9 @@ func (c *Checker) evaluateWith(i int, cleared any, f, g *global.State) (a Answer
 	p := &c.Properties[i]
 	e.given(cleared)
 	a, err := e.of(&p.Property, f, g)
+	if err == nil && c.samples[i].takesNext() {
+		c.keepEvaluation(i, cleared, a, f, g)
+	}
 	failsMove := err == nil && g != nil && (a == Fails || a == Panics)
 	if failsMove && c.sys.VersionSteps != nil {
 		var isExcused bool
@@ -124,7 +129,7 @@ func (c *Checker) evaluateWith(i int, cleared any, f, g *global.State) (a Answer
 		c.Parts.adopt(i, e.offered)
 	}
 	if err == nil && c.offersProjection(i, e) {
-		c.projections[i] = newProjection(c, &p.Property, e.projector)
+		c.projections[i] = newProjection(c, i, e.projector)
 		c.hasProjected[i] = true
 	}
 	c.Err = cmp.Or(c.Err, err)

@@ -209,6 +209,10 @@ func (p *Parts) examine(sys global.System, w *call.Watch, s located) (Doubts, er
 			doubts |= doubtOf(i)
 			continue
 		}
+		isFork := sys.Table != p.checker.sys.Table
+		if sample := &p.checker.samples[i]; !isFork && sample.takesNext() {
+			p.checker.keepCheck(sample, property, func() bool { return part.Holds(a, first, b, second) })
+		}
 		if !caller.Prober.CanTellAgent(a) || !caller.Prober.IsDue(property.Name, false) {
 			continue
 		}

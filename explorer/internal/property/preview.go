@@ -30,7 +30,7 @@ func (c *Checker) ConsistsOf(i int, f *global.State) (Part, *Projection) {
 	case part != nil && holdsGiven(part):
 		return part, nil
 	case projector != nil && holdsGiven(projector):
-		return nil, newProjection(c, p, projector)
+		return nil, newProjection(c, i, projector)
 	}
 	return nil, nil
 }

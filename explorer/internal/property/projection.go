@@ -31,6 +31,7 @@ type Projection struct {
 	projector projector
 	checker   *Checker
 	property  *model.Property
+	sample    *sample
 	codec     *canonical.Codec
 	classes   [][]uint32         // by agent and local state: the first state with an equal projection, plus 1; 0: unknown
 	firsts    map[encoded][]seen // the first state of each class
@@ -55,13 +56,13 @@ type seen struct {
 const mostResults = 1 << 20
 
 // newProjection returns nil if equal content does not make projections the same, because they can have pointers.
-func newProjection(c *Checker, property *model.Property, offered projector) *Projection {
+func newProjection(c *Checker, property int, offered projector) *Projection {
 	stateType, projectedType := offered.Types()
 	codec, err := canonical.NewTypes().Codec(projectedType)
 	if err != nil || codec.HasIdentities() {
 		return nil
 	}
-	p := &Projection{projector: offered, checker: c, property: property, codec: codec}
+	p := &Projection{projector: offered, checker: c, property: &c.Properties[property].Property, sample: &c.samples[property], codec: codec}
 	p.classes = make([][]uint32, len(c.sys.Agents))
 	p.firsts = map[encoded][]seen{}
 	p.results = map[string]bool{}
@@ -195,6 +196,9 @@ func (p *Projection) Holds(locals []uint32) bool {
 	var result bool
 	hasReturned := p.call(func() { result = p.projector.HoldsFor(ids, states) })
 	holds := hasReturned && result
+	if holds && p.sample.takesNext() {
+		p.checker.keepCheck(p.sample, p.property, func() bool { return p.projector.HoldsFor(ids, states) })
+	}
 	if len(p.results) == mostResults {
 		clear(p.results)
 	}

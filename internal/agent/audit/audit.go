@@ -52,6 +52,13 @@ type Agent interface {
 	// IgnoredNotices says why the agent's method Disconnected is not that of model.Break, in a clause
 	// that follows the agent's name. It returns "" if the method is right, or if there is none.
 	IgnoredNotices() string
+
+	// Values returns the values themselves. An agent of a rolling upgrade has one for each version.
+	Values() []any
+
+	// WithValues returns a model.Node that differs from this one only in its Values, which next
+	// returns in the same order. An agent with choices creates its own values, and stays as it is.
+	WithValues(next func() any) any
 }
 
 // AgentType returns Agent.AgentType of a model.Node, or nil if that is unknown.
@@ -76,4 +83,20 @@ func IgnoredNotices(node any) string {
 		return a.IgnoredNotices()
 	}
 	return ""
+}
+
+// Values returns Agent.Values of a model.Node, or nil if they are unknown.
+func Values(node any) []any {
+	if a, ok := node.(Agent); ok {
+		return a.Values()
+	}
+	return nil
+}
+
+// WithValues returns Agent.WithValues of a model.Node, or the node if its values are unknown.
+func WithValues[N any](node N, next func() any) N {
+	if a, ok := any(node).(Agent); ok {
+		return a.WithValues(next).(N)
+	}
+	return node
 }

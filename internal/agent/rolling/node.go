@@ -205,7 +205,7 @@ func (n *node) Label(state any) (string, bool) {
 	return s.Label(own)
 }
 
-// AgentType, IgnoredActions and IgnoredNotices implement audit.Agent.
+// AgentType and the following methods implement audit.Agent.
 func (n *node) AgentType() reflect.Type {
 	if audit.IgnoredActions(n.first.Node) != "" {
 		return audit.AgentType(n.first.Node)
@@ -223,4 +223,19 @@ func (n *node) IgnoredNotices() string {
 		return "has an older version that " + ofOlder
 	}
 	return ofNewer
+}
+
+func (n *node) Values() []any {
+	if !n.first.isOld {
+		return audit.Values(n.newer.Node)
+	}
+	return append(audit.Values(n.newer.Node), audit.Values(n.first.Node)...)
+}
+
+func (n *node) WithValues(next func() any) any {
+	other := n.r.join(n.id, n.states, func(one model.Node) model.Node { return audit.WithValues(one, next) })
+	if n.pool != nil {
+		return n
+	}
+	return other
 }

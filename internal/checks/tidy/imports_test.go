@@ -21,6 +21,7 @@ var inward = []string{
 	"internal/values/diff",
 	"internal/values/clone",
 	"internal/values/normal",
+	"internal/values/snapshot",
 	"internal/agent/choice",
 	"internal/agent/refine",
 	"internal/agent/audit",

@@ -21,6 +21,13 @@ func Follow(name string) string {
 	return name
 }
 
+// IsSame reports whether two names belong to the same existing file.
+func IsSame(a, b string) bool {
+	first, errFirst := os.Stat(a)
+	second, errSecond := os.Stat(b)
+	return errFirst == nil && errSecond == nil && os.SameFile(first, second)
+}
+
 // Probe returns the reason why a file cannot be written, or nil. It does not change the file.
 func Probe(path string) error {
 	info, err := os.Stat(path)
