@@ -14,7 +14,7 @@ import (
 )
 
 // lastReleases are the releases whose source the tests take from the Git history.
-var lastReleases = []string{"961cde3f", "dd738911"}
+var lastReleases = []string{"dd738911", "759d65e1"}
 
 var (
 	withHistory = flag.Bool("history", false, "run the tests that need the source of the last releases")
