@@ -3,8 +3,8 @@ module github.com/caulk-go/caulk/bench/users
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
-	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20270102074834-dd738911ffd4
+	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
+	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20270104061820-759d65e1378e
 	github.com/caulk-go/caulk/examples/etcdraft/v36 v36.0.0
 	github.com/google/pprof v0.0.0-20261016150608-1facf8f91b50
 )

@@ -3,7 +3,7 @@ module github.com/caulk-go/caulk/examples/clusters
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
+	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
 	github.com/hashicorp/memberlist v0.6.0
 	github.com/hashicorp/raft v1.7.3
 	github.com/hashicorp/serf v0.10.4

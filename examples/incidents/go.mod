@@ -3,9 +3,9 @@ module github.com/caulk-go/caulk/examples/incidents
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
-	github.com/caulk-go/caulk/service/pgdb v0.0.0-20270102074834-dd738911ffd4
-	github.com/caulk-go/caulk/service/redisdb v0.0.0-20270102074834-dd738911ffd4
+	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
+	github.com/caulk-go/caulk/service/pgdb v0.0.0-20270104061820-759d65e1378e
+	github.com/caulk-go/caulk/service/redisdb v0.0.0-20270104061820-759d65e1378e
 	github.com/go-redsync/redsync/v4 v4.18.1
 	github.com/google/uuid v1.6.0
 	github.com/jackc/pgx/v5 v5.13.0

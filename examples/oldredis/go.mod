@@ -3,8 +3,8 @@ module github.com/caulk-go/caulk/examples/oldredis
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
-	github.com/caulk-go/caulk/service/redisdb v0.0.0-20270102074834-dd738911ffd4
+	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
+	github.com/caulk-go/caulk/service/redisdb v0.0.0-20270104061820-759d65e1378e
 	github.com/go-redis/redis/v8 v8.11.5
 	github.com/redis/go-redis/v9 v9.0.2
 )

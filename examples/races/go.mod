@@ -3,7 +3,7 @@ module github.com/caulk-go/caulk/examples/races
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
+	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
 	github.com/jackc/puddle v1.0.0
 	puddle.example/fixed v1.1.0
 )

@@ -3,7 +3,7 @@ module github.com/caulk-go/caulk/service/pgdb
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
+	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
 	github.com/jackc/pgx/v5 v5.13.0
 	golang.org/x/sys v0.50.0
 )

@@ -3,8 +3,8 @@ module github.com/caulk-go/caulk/bench/effort/corpus
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
-	github.com/caulk-go/caulk/bench/users v0.0.0-20270102074834-dd738911ffd4
+	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
+	github.com/caulk-go/caulk/bench/users v0.0.0-20270104061820-759d65e1378e
 )
 
 require (

@@ -5,8 +5,8 @@ go 1.26.0
 require (
 	github.com/ThreeDotsLabs/watermill v1.5.0
 	github.com/ThreeDotsLabs/watermill-sql/v4 v4.1.2
-	github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
-	github.com/caulk-go/caulk/service/pgdb v0.0.0-20270102074834-dd738911ffd4
+	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
+	github.com/caulk-go/caulk/service/pgdb v0.0.0-20270104061820-759d65e1378e
 	github.com/golang-migrate/migrate/v4 v4.20.1
 	github.com/jackc/pgconn v1.14.3
 	github.com/jackc/pgx/v4 v4.18.3

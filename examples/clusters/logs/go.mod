@@ -4,7 +4,7 @@ go 1.26.7
 
 require (
 	github.com/akrylysov/pogreb v0.10.2
-	github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
+	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
 	github.com/prometheus/prometheus v0.316.0
 )
 

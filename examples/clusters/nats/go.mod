@@ -3,7 +3,7 @@ module github.com/caulk-go/caulk/examples/clusters/nats
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
+	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
 	github.com/nats-io/nats-server/v2 v2.15.3
 	github.com/nats-io/nats.go v1.56.0
 )

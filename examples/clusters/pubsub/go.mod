@@ -3,7 +3,7 @@ module github.com/caulk-go/caulk/examples/clusters/pubsub
 go 1.26.7
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
+	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
 	github.com/libp2p/go-libp2p v0.54.0
 	github.com/libp2p/go-libp2p-pubsub v0.20.0
 	github.com/multiformats/go-multiaddr v0.16.1

@@ -3,8 +3,8 @@ module github.com/caulk-go/caulk/examples/etcdraft/v37
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
-	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20270102074834-dd738911ffd4
+	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
+	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20270104061820-759d65e1378e
 	go.etcd.io/raft/v3 v3.7.0
 	google.golang.org/protobuf v1.36.11
 )

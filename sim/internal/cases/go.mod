@@ -2,7 +2,7 @@ module github.com/caulk-go/caulk/sim/internal/cases
 
 go 1.26.0
 
-require github.com/caulk-go/caulk v0.0.0-20270102074834-dd738911ffd4
+require github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
 
 require github.com/anishathalye/porcupine v1.3.1 // indirect
 
