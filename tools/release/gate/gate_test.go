@@ -65,9 +65,11 @@ var aspects = []aspect{
 	{name: "routes", observe: observeRoutes},
 	{name: "paths", isList: true, store: storePaths, observe: observePaths},
 	{name: "checkpoints", isList: true, store: storeCheckpoints, observe: observeCheckpoints},
+	{name: "progress", isCopied: true, observe: observeProgress},
 	{name: "traces", isList: true, store: storeTraces, observe: observeTraces},
 	{name: "noted-traces", isCopied: true, observe: observeNotedTraces},
 	{name: "partial-traces", isCopied: true, observe: observePartialTraces},
+	{name: "judged-traces", isCopied: true, observe: observeJudgedTraces},
 	{name: "itf", isCopied: true, observe: observeITF},
 	{name: "artifacts", store: storeArtifacts, observe: observeArtifacts},
 	{name: "index", isCopied: true, observe: observeIndex},
@@ -91,6 +93,9 @@ var aspects = []aspect{
 	{name: "rolling", isCopied: true, observe: observeKeptTest("rolling")},
 	{name: "optional", isCopied: true, observe: observeVersionsTest("nodes")},
 	{name: "stand-ins", isCopied: true, observe: observeVersionsTest("rolling")},
+	{name: "notices", isCopied: true, observe: observeKeptTest("notices")},
+	{name: "panics", isCopied: true, observe: observeKeptTest("panics")},
+	{name: "sequences", isCopied: true, observe: observeKeptTest("adapter")},
 	packetsAspect("packets"),
 	packetsAspect("named-packets", "--cluster", "blue"),
 	{name: "monitoring", observe: observeMonitoring},
@@ -120,6 +125,7 @@ var aspects = []aspect{
 	keptAspect("isolated", "isolated", caulkCheck),
 	keptAspect("workloads", "workloads", caulkCheck),
 	keptAspect("loopback", "loopback", caulkCheck),
+	keptAspect("fixtures", "fixtures", caulkCheck),
 }
 
 func aspectNamed(name string) aspect {

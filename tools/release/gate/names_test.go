@@ -123,6 +123,8 @@ var samples = []string{
 	"explore --algo twophase-log --param managers=6 --effort 1",
 	"explore --algo raft --agents 5 --effort 1",
 	"diff resend-twice resend --param commands=9 --max-disconnects 9 --effort 1",
+	"explore --algo twophase --property consistent",
+	"explore --algo election --depth 2",
 }
 
 // observeReports returns the exit status of each sample, and the fields in the reports of each

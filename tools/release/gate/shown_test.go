@@ -2,6 +2,7 @@ package gate
 
 import (
 	"fmt"
+	"html"
 	"maps"
 	"os"
 	"path/filepath"
@@ -16,13 +17,26 @@ var (
 	verdictWord  = regexp.MustCompile(`\b(violated|holds|is fixed|incomplete)\b|(?m:^valid$)`)
 )
 
-// observeIndex returns the result that caulk show gives to each check in a folder of artifacts.
+// observeIndex returns the result that caulk show gives to each check in a folder of artifacts, and
+// the stored lines of verdicts that the index has.
 func observeIndex(s subject, _ facts) facts {
 	found := facts{}
 	for _, entry := range entryOfIndex.FindAllStringSubmatch(s.mustCaulk("show --verbose .").stdout, -1) {
 		found[entry[2]] = entry[1]
 	}
 	found["the number of checks"] = fmt.Sprint(len(found))
+	index := html.UnescapeString(read(s.t, filepath.Join(s.dir, "index.html")))
+	for _, file := range glob(s.t, s.dir, "*/*outcome.json") {
+		outcome := decode[struct {
+			Test    string
+			Verdict []string
+		}](s.t, read(s.t, file))
+		for i, line := range outcome.Verdict {
+			if strings.Contains(index, line) {
+				found[fmt.Sprintf("line %d of the verdict of %s", i+1, outcome.Test)] = "shown"
+			}
+		}
+	}
 	return found
 }
 
@@ -122,7 +136,7 @@ func (s subject) shownTexts(file, output string) (details []string) {
 // rewordedFields are the fields of reports that caulk show puts into its own words.
 var rewordedFields = []string{
 	"assumes", "at_least", "caveats", "deadline", "factors", "forecast", "gone", "has_bug",
-	"memory_bytes", "timeout_limit", "without_clocks", "work",
+	"left_out", "lower", "memory_bytes", "timeout_limit", "without_clocks", "work",
 }
 
 // shownFields returns the rewordedFields without which caulk show makes another text or picture of

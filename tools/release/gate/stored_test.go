@@ -78,6 +78,18 @@ func observeCheckpoints(s subject, _ facts) facts {
 	return s.openEach("*.checkpoint", func(file string) string { return s.fields(s.caulk(resume, file), "verdict", "states") })
 }
 
+// observeProgress is observeCheckpoints with the number of states from which each search goes on.
+// A search from the start ends with the same counts, so only one that stops at once shows that it
+// uses the stored states.
+func observeProgress(s subject, _ facts) facts {
+	found := observeCheckpoints(s, nil)
+	for _, file := range glob(s.t, s.dir, "*.checkpoint") {
+		r := s.mustCaulk(resume, file, "--max-states", "1")
+		found[filepath.Base(file)+" goes on from"] = fmt.Sprint("states ", decode[struct{ States int }](s.t, r.stdout).States)
+	}
+	return found
+}
+
 func storeTraces(s subject) {
 	for name, flags := range map[string]string{
 		"abd": "", "mark4": "", "twophase": "", "raft": "--clients 0",
@@ -111,6 +123,23 @@ func observePartialTraces(s subject, _ facts) facts {
 	})
 }
 
+// observeJudgedTraces validates traces that lack their beginning, and returns from which line on
+// their properties are judged.
+func observeJudgedTraces(s subject, _ facts) facts {
+	return s.openEach("*", func(dir string) string {
+		r := s.mustCaulk("validate --strict --json -", dir)
+		report := decode[struct {
+			Notes []any
+			From  struct {
+				File string
+				Line int
+			} `json:"judged_from"`
+		}](s.t, r.stdout)
+		return fmt.Sprintf("%s, from %s:%d, notes %d", s.fields(r, "verdict", "steps", "judged"),
+			filepath.Base(report.From.File), report.From.Line, len(report.Notes))
+	})
+}
+
 // observeShards merges the stored reports of the shards of one search.
 func observeShards(s subject, _ facts) facts {
 	r := s.mustCaulk("merge --quiet --json -", glob(s.t, s.dir, "*.json")...)
@@ -119,7 +148,29 @@ func observeShards(s subject, _ facts) facts {
 		Walks   int
 		Caveats []struct{ Kind string }
 	}](s.t, r.stdout)
-	return facts{"merged": fmt.Sprintf("verdict %s, walks %d", report.Verdict, report.Walks), "caveats": fmt.Sprint(report.Caveats)}
+	found := s.mergedSubjects()
+	found["merged"] = fmt.Sprintf("verdict %s, walks %d", report.Verdict, report.Walks)
+	found["caveats"] = fmt.Sprint(report.Caveats)
+	return found
+}
+
+// mergedSubjects returns the caveats with a subject that merge keeps if one shard has other texts for
+// them. A later release can reword a caveat, so merge must compare the subjects.
+func (s subject) mergedSubjects() facts {
+	s = s.in(s.t, s.dir)
+	shards := glob(s.t, s.dir, "*.json")
+	reworded := strings.ReplaceAll(read(s.t, shards[0]), `"text": "`, `"text": "reworded: `)
+	check(s.t, os.WriteFile(shards[0], []byte(reworded), 0o644))
+	report := decode[struct {
+		Caveats []struct{ Kind, Timer, Subject string }
+	}](s.t, s.mustCaulk("merge --quiet --json -", shards...).stdout)
+	found := facts{}
+	for _, c := range report.Caveats {
+		if c.Subject != "" {
+			found[fmt.Sprintf("the reworded caveat %s for %q of %s", c.Kind, c.Timer, c.Subject)] = "kept"
+		}
+	}
+	return found
 }
 
 // storeArtifacts stores the artifacts of a scenario that caulk show reads.
