@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"maps"
-	"reflect"
 	"slices"
 
 	"github.com/caulk-go/caulk/model"
@@ -15,8 +14,9 @@ import (
 //
 //  1. It passes without what the expiries have only removed: it is excused.
 //  2. It needs a stored term that the stepping node has too, as two leaders in one term do: it stands.
+//     terms.go says what a term is.
 //  3. It passes with the changes that the expiries make in memory, and also after a restart: it is
-//     excused.
+//     excused. If it needs a stored value that the stepping node has too, it is not judged.
 //  4. It passes only with what they would store, and needs no term: it is not judged.
 //
 // Otherwise, it stands. The rows of checkSilences in the tests are the cases of all releases.
@@ -101,26 +101,19 @@ func (c *propertyChecker) review(name string, t *transition, ask question) (stan
 		return false, cmp.Or(lapsed.unknown, lapsed.guess)
 	}
 	passes := func(read reading) bool { return !ask(c.retry(name, t, read)).decides }
-	var needsTerm, needsSameTerm bool
-	for _, s := range c.silences() {
-		for _, value := range []func(change) reflect.Value{change.earlier, change.later} {
-			state, isShared := s.withTerms(value, t.event.After)
-			if passes(only(s, state)) {
-				needsTerm, needsSameTerm = true, needsSameTerm || isShared
-			}
-		}
-	}
+	needsNextTerm := func() bool { return c.needs(allTerms, t, passes) && !passes(c.asAliveInOldTerms) }
 	next := c.retry(name, t, asUnstored)
 	unstored := ask(next)
 	switch {
-	case needsSameTerm && isNew:
+	case isNew && c.needs(sharedTerms, t, passes):
 		return true, ""
 	case !unstored.decides && passes(c.asRestarted):
 		doubt = cmp.Or(unstored.unknown, unstored.guess)
-		if needsSameTerm { // the stepping node can be a bystander of an older failure
+		// The value can be a term without the evidence, or the stepping node a bystander of an older failure.
+		if c.needs(sharedValues, t, passes) || c.needs(sharedTerms, t, passes) {
 			doubt = unwritten
 		}
-	case unstored.decides && !needsTerm && passes(asAlive):
+	case unstored.decides && passes(asAlive) && !needsNextTerm():
 		doubt = unwritten
 		next.world.memory = c.retry(name, t, asAlive).world.memory
 	default:

@@ -27,10 +27,14 @@ type lapse struct {
 
 	// work has the expiries that have stored something new, in the order of their first time.
 	work []string
+
+	// keepsRising has the path of each leaf that such an expiry has raised, and says whether the
+	// expiry raises the leaf every time: see terms.go.
+	keepsRising map[string]bool
 }
 
 func newLapse(last *record, traced []byte) lapse {
-	l := lapse{m: last.machine, last: last.Point, traced: traced, alive: traced, lapsed: traced}
+	l := lapse{m: last.machine, last: last.Point, traced: traced, alive: traced, lapsed: traced, keepsRising: map[string]bool{}}
 	l.fresh = l.reincarnated(tracelog.Wipe, nil, traced)
 	return l
 }
@@ -68,8 +72,10 @@ func (l *lapse) restarted(state []byte) []byte {
 	return l.reincarnated(tracelog.Restart, disk, disk)
 }
 
-func (l *lapse) decode(state []byte) reflect.Value {
-	codec := l.m.States[l.last.Agent-1]
+func (l *lapse) decode(state []byte) reflect.Value { return decodeState(l.m, l.last.Agent, state) }
+
+func decodeState(m *machine.Machine, id model.ID, state []byte) reflect.Value {
+	codec := m.States[id-1]
 	return variable(codec.Type(), codec.MustDecode(string(state)))
 }
 
@@ -121,6 +127,9 @@ func (l *lapse) follow(action string, after []byte) (isWork bool) {
 			c.field.Set(c.after)
 		}
 	})
+	if isWork {
+		l.noteRises(action, after)
+	}
 	l.alive = after
 	if isWork && !slices.Contains(l.work, action) {
 		l.work = append(l.work, action)
@@ -138,37 +147,13 @@ func (l *lapse) unstored() []byte {
 	})
 }
 
-func (c change) earlier() reflect.Value { return c.fresh }
-func (c change) later() reflect.Value   { return c.after }
-
-// withTerms returns the lapsed state with other values where expiries would store something new, and
-// in the copies of these terms. A flag or a name is no term. It reports whether another state has
-// one of the old terms in the same field.
-func (l *lapse) withTerms(value func(change) reflect.Value, other any) (state []byte, isShared bool) {
-	var terms []change
-	moved := l.decode(l.mix(l.traced, l.alive, func(c change) {
-		isLabel := c.field.Kind() == reflect.Bool || c.field.Kind() == reflect.String
-		if c.isStored() && c.storesNews() && !isLabel {
-			c.field.Set(value(c))
-			terms = append(terms, c)
+// stored returns the lapsed state with all changes that store something new.
+func (l *lapse) stored() []byte {
+	return l.mix(l.traced, l.alive, func(c change) {
+		if c.isStored() && c.storesNews() {
+			c.field.Set(c.after)
 		}
-	}))
-	if reflect.TypeOf(other) != moved.Type() {
-		return l.encode(moved), false
-	}
-	eachField(func(f []reflect.Value) {
-		field, old, ofOther := f[0], f[1], f[2]
-		if !isSame(old, ofOther) {
-			return
-		}
-		isShared = isShared || !isSame(field, old)
-		for _, c := range terms {
-			if isSame(old, c.before) && !old.IsZero() && field.Type() == c.after.Type() {
-				field.Set(value(c))
-			}
-		}
-	}, moved, l.decode(l.lapsed), variable(moved.Type(), other))
-	return l.encode(moved), isShared
+	})
 }
 
 // withoutCountdown returns a state in which the countdown of an expiry does not run. No type says which

@@ -34,6 +34,7 @@ type propertyChecker struct {
 	lasts         map[string]bool    // by property: its last evaluation has needed rule 3 or 4 of excuses.go
 	observed      []countedExpiry    // those that have changed the observer of the lapsed world
 	leaseDoubt    string             // see doubtAboutLeases
+	fallen        map[leafID]bool    // nil until hasFallen needs it
 
 	isObserverExcused bool // that of the traced world can remember a failure for ever
 

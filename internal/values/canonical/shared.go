@@ -32,6 +32,15 @@ func AsGoMap(v reflect.Value) reflect.Value {
 	return treeOf(v).ToMap()
 }
 
+// SetGoMap sets v, an addressable Go map or model.Map, to the entries of a Go map.
+func SetGoMap(v, entries reflect.Value) {
+	if v.Kind() == reflect.Map {
+		v.Set(entries)
+		return
+	}
+	setEntries(v, entries)
+}
+
 func treeOf(v reflect.Value) treap.Untyped {
 	root := v.Field(rootField)
 	return reflect.NewAt(root.Type().Elem(), root.UnsafePointer()).Interface().(treap.Untyped)
