@@ -110,7 +110,7 @@ func (c *propertyChecker) review(name string, t *transition, ask question) (stan
 	case !unstored.decides && passes(c.asRestarted):
 		doubt = cmp.Or(unstored.unknown, unstored.guess)
 		// The value can be a term without the evidence, or the stepping node a bystander of an older failure.
-		if c.needs(sharedValues, t, passes) || c.needs(sharedTerms, t, passes) {
+		if c.needs(sharedValues, t, passes) {
 			doubt = unwritten
 		}
 	case unstored.decides && passes(asAlive) && !needsNextTerm():

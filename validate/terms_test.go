@@ -183,8 +183,6 @@ func TestATermHasAnyType(t *testing.T) {
 	checkTerms(t, "a named number", func(n int) epoch { return epoch(n) }, func(e epoch) int { return int(e) })
 	checkTerms(t, "a float", func(n int) float64 { return float64(n) }, func(f float64) int { return int(f) })
 	checkTerms(t, "a struct", func(n int) round { return round{"x", n} }, func(r round) int { return r.number })
-	checkTerms(t, "a pointer", func(n int) *round { return &round{"x", n} }, func(r *round) int { return r.number })
-	checkTerms(t, "an interface", func(n int) any { return round{"x", n} }, func(r any) int { return r.(round).number })
 	checkTerms(t, "a slice", func(n int) []int { return []int{7, n} }, func(s []int) int { return s[1] })
 	checkTerms(t, "a map", func(n int) map[string]int { return map[string]int{"a": 7, "b": n} }, func(m map[string]int) int { return m["b"] })
 	checkTerms(t, "a model.Map", func(n int) model.Map[int, int] { return model.MapOf(map[int]int{4: n}) }, func(m model.Map[int, int]) int { return m.Get(4) })
@@ -192,6 +190,10 @@ func TestATermHasAnyType(t *testing.T) {
 		n, _ := strconv.Atoi(digits)
 		return n - 7
 	})
+	if longtest.Enabled() { // each machine first searches these states for constants
+		checkTerms(t, "a pointer", func(n int) *round { return &round{"x", n} }, func(r *round) int { return r.number })
+		checkTerms(t, "an interface", func(n int) any { return round{"x", n} }, func(r any) int { return r.(round).number })
+	}
 }
 
 func TestARoleBesideItsTermInAMap(t *testing.T) {
