@@ -31,7 +31,7 @@ func (l *lapse) noteRises(action string, after []byte) {
 	}, l.decode(l.alive), l.decode(after))
 
 	// The next term can come from another leaf that rises with it, such as the highest known term.
-	// But another leaf can also be the role in which alone the expiry raises the term.
+	// But if the role rises with it, the expiry may leave the term alone, so each leaf also has its own try.
 	together := l.repeatRises(action, raised)
 	for _, path := range raised {
 		l.keepsRising[path] = slices.Contains(together, path) || len(l.repeatRises(action, []string{path})) > 0
@@ -69,7 +69,7 @@ type leafID struct {
 }
 
 // hasFallen reports whether a traced step of any process lowers a leaf, be it an earlier or a later
-// step. Few runs need to know, so the first call executes all steps once more.
+// step. Few runs need to know, so only the first call looks, by executing all steps once more.
 func (c *propertyChecker) hasFallen(leaf leafID) bool {
 	if c.fallen == nil {
 		c.fallen = map[leafID]bool{}
@@ -108,17 +108,17 @@ func (c *propertyChecker) noteFalls(s *segment) {
 	}
 }
 
-// isTerm reports whether the expiries of a silent node change a leaf from old to later as a term.
-func (c *propertyChecker) isTerm(s *silence, path string, old, later reflect.Value) bool {
+// isTerm reports whether a leaf of a silent node has all the evidence for a term.
+func (c *propertyChecker) isTerm(s *silence, path string) bool {
 	stateType := s.m.States[s.last.Agent-1].Type()
-	return s.keepsRising[path] && isLess(old, later) && !c.hasFallen(leafID{stateType, path})
+	return s.keepsRising[path] && !c.hasFallen(leafID{stateType, path})
 }
 
 // asAliveInOldTerms is the reading in which the expiries have changed everything but the terms.
 func (c *propertyChecker) asAliveInOldTerms(s *silence) ([]byte, model.Move) {
 	state := s.decode(s.alive)
 	eachChangedLeaf("", func(path string, v []reflect.Value) {
-		if c.isTerm(s, path, v[1], v[0]) {
+		if c.isTerm(s, path) {
 			v[0].Set(v[1])
 		}
 	}, state, s.decode(s.lapsed))
@@ -163,12 +163,12 @@ func (c *propertyChecker) moved(s *silence, leaves selection, stored, source []b
 	isComparable := reflect.TypeOf(stepping) == state.Type()
 	other := copyOrZero(reflect.ValueOf(stepping), state.Type())
 	eachChangedLeaf("", func(path string, v []reflect.Value) {
-		leaf, later, value, ofOther := v[0], v[1], v[2], v[3]
+		leaf, value, ofOther := v[0], v[2], v[3]
 		isShared := isComparable && isSame(leaf, ofOther)
 		if leaves.onlyShared && !isShared {
 			return
 		}
-		if leaves.onlyTerms && !c.isTerm(s, path, leaf, later) {
+		if leaves.onlyTerms && !c.isTerm(s, path) {
 			return
 		}
 		if isShared && !leaf.IsZero() {

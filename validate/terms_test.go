@@ -245,6 +245,10 @@ func TestTheEvidenceForATerm(t *testing.T) {
 				r.act(20, 2, "lead 3")
 			}, notJudged,
 		},
+		"a lease ends only with both its role and its term": {
+			deputy[int, int]{storesRole: true, expire: campaigns},
+			func(a, b state) bool { return b.Role == leader && (a.Role == leader || a.Term == 1) }, failover(2), notJudged,
+		},
 		"a term has fallen": {
 			deputy[int, int]{expire: campaigns}, leadOneTerm,
 			func(r *run) {
@@ -276,4 +280,10 @@ func TestTheEvidenceForATerm(t *testing.T) {
 			t.Errorf("%s: the verdict is %q, want %q", name, got, c.want)
 		}
 	}
+}
+
+func TestATermThatARestartForgetsIsStillATerm(t *testing.T) {
+	agents := []model.Node{model.Of(renter{ping: campaignOnce}), model.Of(renter{restart: forgetTerm})}
+	sys := &model.System{Agents: agents, Properties: []model.Property{never(haveOneTerm)}}
+	verdicts(t, episode(t, sys, "take 2", "restart 2", "lead 1", "take 2"), Violated)
 }
