@@ -267,7 +267,8 @@ func (n *Node) openLinks(dialect wire.Dialect) {
 		DisconnectAfter: cmp.Or(c.DisconnectAfter, defaultDisconnectAfter),
 		IsCut:           func(peer model.ID) bool { return c.Faults.isCut(c.Self, peer, time.Now()) },
 		Dialect:         dialect, Members: c.members(), Players: c.players(),
-		HasStorage: c.Storage != nil || c.Data != "", HasTrace: c.Trace != "", Tick: n.tick, Credentials: n.credentials,
+		HasStorage: c.Storage != nil || c.Data != "", HasTrace: c.Trace != "", HasPort: c.Listener != nil,
+		Tick: n.tick, Credentials: n.credentials,
 		Machine: n.machine, Roster: n.roster, Reports: n.reports, Log: n.log,
 		Stopping: n.stopping, Killed: n.killed, ErrStopped: ErrStopped, PassAnswer: n.passAnswer,
 	})

@@ -54,7 +54,9 @@ type Transport interface {
 // should return errors to the sender, as the result of Send.
 //
 // It also takes the body of a request of the default transport. A server must then answer nil with
-// an empty 200, and an error with 400 and its text: the sender tests that.
+// an empty 200. It should answer an error with 400 and its text, which the sender tests with invalid
+// packets. If it answers errors with 200 or 404, the sender waits for a packet of this node, so this
+// node needs a way to the sender.
 func (n *Node) Receive(packet []byte) error {
 	return n.links.Receive(packet)
 }

@@ -59,6 +59,8 @@ type link struct {
 	position            breaks.Position // of the next message of the agent
 	dropped             int
 	heard               peerVersion
+	entrance            delivery.Entrance
+	answer              int // the question in the last packet that Node.Receive has had of the peer
 	owesGreeting        bool
 	failing             bool // the last call of Send returned an error
 	connected           bool // see PeerStatus
@@ -223,6 +225,13 @@ func (l *link) mustGreet() {
 	timers.Wake(l.wake)
 }
 
+// loadEntrance returns what the node knows now of the address of the peer.
+func (l *link) loadEntrance() delivery.Entrance {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.entrance
+}
+
 // needsGreeting reports whether the agent has an address at which it has not answered, or has to hear the stamps
 // of this node. A Transport of the user gets a packet without messages only in the second case.
 func (l *link) needsGreeting() bool {
@@ -318,8 +327,10 @@ func (l *link) encode(p *packet) []byte {
 		h.Addressee, incarnation = p.messages[0].Addressee, p.messages[0].Incarnation
 	}
 	h.First = l.firstPosition(p)
+	h.Question, h.Answer = l.entrance.Question, l.answer
 	head := wire.Head{From: l.n.c.Self, Incarnation: incarnation, Number: s.Number, Link: h}
-	if !l.n.c.Roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
+	needsLinkHead := h.Question != 0 || h.Answer != 0
+	if needsLinkHead || !l.n.c.Roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
 		head.Stamps = l.n.c.Roster.Tell(l.to)
 	}
 	return l.codec.Encode(head, slices.Concat(p.messages, p.answers)...)

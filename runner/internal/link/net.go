@@ -42,9 +42,9 @@ type Config struct {
 	Members int      // the number of agents that nodes run
 	Players []Player // of the stand-ins, which follow them
 
-	HasStorage, HasTrace bool
-	Tick                 time.Duration     // 0 if the agent has no countdowns
-	Credentials          *mtls.Credentials // nil without TLS
+	HasStorage, HasTrace, HasPort bool
+	Tick                          time.Duration     // 0 if the agent has no countdowns
+	Credentials                   *mtls.Credentials // nil without TLS
 
 	Machine *machine.Machine
 	Roster  *roster.Roster

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/delivery"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/port"
@@ -35,13 +36,15 @@ type route struct {
 	client  *http.Client // its own, because TLS binds a connection to an agent
 	pace
 
-	sendsStamps  bool // the last confirmation had them, so the peer knows pieces
-	refusesProbe bool // see takeEmptyResponse
-	doubtsLeft   int  // of the present series; see usualSeries
-	breaksInRow  int  // how many of the last packets and pieces were broken off
+	doubtsLeft  int // of the present series; see usualSeries
+	breaksInRow int // how many of the last packets and pieces were broken off
 }
 
 func (r *route) log() *nodelog.Log { return r.n.c.Log.With("peer", r.to) }
+
+func (r *route) link() *link { return r.n.linkTo(r.to) }
+
+func (r *route) hasPort() bool { return r.link().loadEntrance().Way == delivery.Port }
 
 func newPeers(n *Net) *peers {
 	p := &peers{n, map[model.ID]*route{}}
@@ -113,7 +116,7 @@ func (r *route) send(ctx context.Context, packet []byte) error {
 		err := r.post(ctx, body)
 		answer := responseIn(err)
 		isRefused := answer.isRefusal() || r.mayHavePanicked()
-		lacksPieces := answer.knowsNoPieces() || (isRefused && !r.sendsStamps)
+		lacksPieces := answer.knowsNoPieces() || (isRefused && !r.hasPort())
 		isPeerGone := answer.says(wire.ErrMissingPiece.Error()) || r.n.claimsUndelivered(err) || ctx.Err() != nil
 		switch {
 		case err == nil:
@@ -160,7 +163,7 @@ func (r *route) sendWhole(ctx context.Context, packet []byte, refusal error) err
 	}
 	toPiece := responseIn(refusal)
 	if !toPiece.knowsNoPieces() { // the peer behind a proxy can be down
-		if toPiece.status == http.StatusBadRequest && r.refusesProbe {
+		if toPiece.status == http.StatusBadRequest && r.link().loadEntrance().RefusesProbe {
 			r.log().PrintOnce(r.address, "the messages to agent %d wait behind one that is too large for a request, and whose pieces are refused: "+
 				"upgrade that node, or let its server answer with the text of the error of Node.Receive", r.to)
 		}

@@ -17,9 +17,9 @@ import (
 func (n *Net) Port(l net.Listener, allowHosts []string) *port.Port {
 	p := port.New(port.Peers(), l, n.c.Credentials, allowHosts, n.c.Log)
 	p.Recognize = func(r *http.Request, start []byte) bool {
-		from, err := n.codec.SenderOf(start, authenticator(r))
+		h, err := n.codec.ReadHead(start, authenticator(r))
 		if err == nil {
-			n.hearPart(from)
+			n.hearPart(h.From)
 		}
 		return err == nil
 	}

@@ -17,7 +17,7 @@ import (
 
 // ownLinkHead returns the fields that describe this node.
 func (n *Net) ownLinkHead() wire.LinkHead {
-	h := wire.LinkHead{Tick: n.c.Tick}
+	h := wire.LinkHead{Tick: n.c.Tick, HasPort: n.c.HasPort}
 	if n.connections != nil {
 		return n.connections.describe(h)
 	}
@@ -43,8 +43,23 @@ func (n *Net) meet(peer model.ID, h wire.LinkHead) {
 
 // Receive is runner.Node.Receive.
 func (n *Net) Receive(packet []byte) error {
-	_, err := n.receive(packet, anySender)
-	return err
+	if _, err := n.receive(packet, anySender); err != nil {
+		return err
+	}
+	// A piece counts too, because a sender that waits for an answer repeats only its first piece.
+	h, err := n.codec.ReadHead(packet, anySender)
+	if err != nil || int(h.From) > n.c.Members {
+		return nil
+	}
+	l := n.linkTo(h.From)
+	l.mu.Lock()
+	l.answer = h.Link.Question
+	l.entrance = l.entrance.Hear(false, h.Link.Answer, false) // the rest must pass the roster
+	l.mu.Unlock()
+	if h.Link.Question != 0 {
+		l.mustGreet()
+	}
+	return nil
 }
 
 func anySender(model.ID) error { return nil }
@@ -191,6 +206,10 @@ func (n *Net) Hear(peer model.ID, stamps []byte, h wire.LinkHead) (d continuity.
 	}
 	if d.Delivers {
 		n.meet(peer, h)
+		l := n.linkTo(peer)
+		l.mu.Lock()
+		l.entrance = l.entrance.Hear(h.HasPort, h.Answer, isNews)
+		l.mu.Unlock()
 	}
 	n.c.Reports.CheckLimit(model.Wipes)
 	n.c.Reports.CheckLimit(model.Restarts)

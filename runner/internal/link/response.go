@@ -8,7 +8,9 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"time"
 
+	"github.com/caulk-go/caulk/runner/internal/delivery"
 	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
@@ -62,9 +64,19 @@ func (a response) isRefusal() bool {
 	return a.status >= http.StatusBadRequest && !a.isOfProxy()
 }
 
-// isDoubtfulRefusal reports whether it can as well be that of a balancer whose backend is down.
-func (a response) isDoubtfulRefusal() bool {
-	return a.isRefusal() && a.status >= http.StatusInternalServerError && !a.says(probeError)
+// asProbe classifies the response to a probe.
+func (a response) asProbe() delivery.Probe {
+	switch {
+	case a.isRefusal() && a.says(probeError):
+		return delivery.RefusedByCaulk
+	case a.status == http.StatusOK:
+		return delivery.Accepted
+	case a.status == http.StatusNotFound:
+		return delivery.NotFound
+	case a.isRefusal():
+		return delivery.Refused
+	}
+	return delivery.Unclear
 }
 
 // asksAgain reports whether a node that runs cannot take a packet now.
@@ -83,9 +95,12 @@ func (r *route) takeResponse(ctx context.Context, a response) error {
 	stamps, hasStamps := bytes.CutPrefix(a.body, []byte(stampsPrefix))
 	switch {
 	case a.status == http.StatusOK && hasStamps:
-		r.sendsStamps, r.refusesProbe = true, false
 		r.doubtsLeft = longSeries
 		r.n.Hear(r.to, stamps, wire.ReadLinkHead(stamps, r.n.c.Members))
+		l := r.link()
+		l.mu.Lock()
+		l.entrance = delivery.Entrance{Way: delivery.Port}
+		l.mu.Unlock()
 		return nil
 	case a.status == http.StatusOK && len(a.body) == 0:
 		return r.takeEmptyResponse(ctx)
@@ -113,35 +128,34 @@ const probe = "\x0bcaulk probe\x00\x00\x00"
 const probeError = "not written by caulk"
 
 // A balancer can send the packets to a proxy without a route, and the probes to proxies that are
-// down. So doubtful refusals count only after a series in which no probe has had a clear answer.
-// An address that has once given a clear one needs a series that chance never gives.
+// down. So a status of 500 or more without caulk's text is doubtful. It counts as a refusal only
+// after a series in which no probe has had a clear answer. An address that has once given a clear
+// one needs a series that chance never gives.
 const (
 	usualSeries = 32
 	longSeries  = 256
 )
 
-// takeEmptyResponse decides on an empty 200. A release before v0.1.4 confirms a packet so, and so
-// does a user's server. But a proxy without a route answers so to anything. It can gain or lose the
-// route at any time, so the response counts only between two probes that were refused.
+// takeEmptyResponse decides on an empty 200, by the rules of delivery.Entrance.
 func (r *route) takeEmptyResponse(ctx context.Context) error {
-	hasRefusedBefore := r.refusesProbe
-	toProbe := r.probeUntilClear(ctx)
-	r.refusesProbe = toProbe.isRefusal()
-	switch {
-	case toProbe.status == http.StatusOK:
-		r.log().PrintOnce(r.address, "%s answers with an empty 200, even to an invalid packet, so the messages to agent %d wait: "+
-			"probably a proxy does not know the host localhost; your own server must answer an error of Node.Receive with 400", r.address, r.to)
-	case toProbe.status != 0 && !r.refusesProbe:
-		r.logOtherServer(toProbe.status)
-	}
-	if r.refusesProbe {
-		r.sendsStamps = false
+	toProbe, l := r.probeUntilClear(ctx), r.link()
+	l.mu.Lock()
+	e, confirms := l.entrance.Probed(toProbe.asProbe(), int(time.Now().UnixNano()))
+	l.entrance = e
+	l.mu.Unlock()
+	if e.RefusesProbe && e.Way == delivery.Unknown { // it can be a release without stamps
 		r.n.Hear(r.to, nil, wire.LinkHead{})
 	}
-	if !hasRefusedBefore || !r.refusesProbe {
-		return errUnconfirmed
+	switch {
+	case confirms:
+		return nil
+	case toProbe.status == http.StatusOK:
+		r.log().PrintOnce(r.address, "%s answers with an empty 200, even to an invalid packet, so the messages to agent %d wait until its node says that they arrive: "+
+			"if they keep waiting, probably a proxy does not know the host localhost; your own server should answer an error of Node.Receive with 400", r.address, r.to)
+	case toProbe.status != 0 && !e.RefusesProbe:
+		r.logOtherServer(toProbe.status)
 	}
-	return nil
+	return errUnconfirmed
 }
 
 // probeUntilClear repeats the probe while it gets doubtful refusals that do not count yet. A limit
@@ -149,7 +163,8 @@ func (r *route) takeEmptyResponse(ctx context.Context) error {
 func (r *route) probeUntilClear(ctx context.Context) response {
 	for {
 		answer := r.sendProbe(ctx)
-		if !answer.isDoubtfulRefusal() {
+		isDoubtful := answer.asProbe() == delivery.Refused && answer.status >= http.StatusInternalServerError
+		if !isDoubtful || r.hasPort() { // at a port, no series counts
 			if answer.isRefusal() || answer.status == http.StatusOK {
 				r.doubtsLeft = longSeries
 			}
@@ -201,5 +216,5 @@ func (r *route) mayHavePanicked() bool {
 	if r.breaksInRow == 0 {
 		return false
 	}
-	return r.refusesProbe || r.breaksInRow%breaksOfRefusal == 0
+	return r.link().loadEntrance().RefusesProbe || r.breaksInRow%breaksOfRefusal == 0
 }

@@ -48,10 +48,14 @@ type LinkHead struct {
 	Births    []int
 
 	// These are only for a system in which an agent has the method Disconnected: see package breaks.
-	DisconnectAfter time.Duration   // 0: the sender has no such system, and the head ends before it
+	DisconnectAfter time.Duration   // 0: the sender has no such system, and omits the next three
 	Listens         bool            // its own agent has the method
 	First           breaks.Position // of the first message, or else of the next one
 	Connections     []breaks.Number // of all pairs of nodes; nil until its first step is durable
+
+	// These are for delivery.Entrance. Releases up to v0.1.9 neither send nor read them.
+	HasPort          bool
+	Question, Answer int // 0: none
 }
 
 // Pairs returns the number of connections between so many agents.
@@ -62,10 +66,25 @@ func (h LinkHead) Append(dst []byte) []byte {
 	dst = AppendNumbers(dst, int(h.Tick), h.Previous, bit(h.IsRepeat), h.ToRun, bit(h.IsRestart))
 	dst = AppendNumbers(dst, h.Addressee.Birth, bit(h.Addressee.IsHearsay), len(h.Births))
 	dst = AppendNumbers(AppendNumbers(dst, h.Births...), h.RetriedAt)
+	hasEntrance := h.HasPort || h.Question != 0 || h.Answer != 0
+	if h.DisconnectAfter == 0 && !hasEntrance {
+		return dst
+	}
+	dst = h.appendConnections(dst)
+	if !hasEntrance {
+		return dst
+	}
+	return AppendNumbers(dst, bit(h.HasPort), h.Question, h.Answer)
+}
+
+// appendConnections writes only a 0 for a system without them. v0.1.8 and v0.1.9 ignore all that
+// follows this 0, or the last connection.
+func (h LinkHead) appendConnections(dst []byte) []byte {
+	dst = AppendNumbers(dst, int(min(h.DisconnectAfter, MaxNumber)))
 	if h.DisconnectAfter == 0 {
 		return dst
 	}
-	dst = AppendNumbers(dst, int(min(h.DisconnectAfter, MaxNumber)), bit(h.Listens))
+	dst = AppendNumbers(dst, bit(h.Listens))
 	dst = AppendNumbers(dst, h.First.Connection.Birth, h.First.Connection.Breaks, h.First.Index, len(h.Connections))
 	for _, n := range h.Connections {
 		dst = AppendNumbers(dst, n.Birth, n.Breaks)
@@ -90,23 +109,28 @@ func ReadLinkHead(stamps []byte, agents int) LinkHead {
 	if len(d.Rest) > 0 {
 		h.RetriedAt = d.Int()
 	}
-	if len(d.Rest) > 0 {
-		return h.withConnections(d, agents)
+	h = h.withConnections(&d, agents)
+	hasPort, question, answer := d.Int() > 0, d.Int(), d.Int()
+	if !d.HasFailed {
+		h.HasPort, h.Question, h.Answer = hasPort, question, answer
 	}
 	return h
 }
 
-// withConnections returns the head with the fields from DisconnectAfter on, if they are valid.
-func (h LinkHead) withConnections(d Decoder, agents int) LinkHead {
+// withConnections returns the head with the fields for package breaks, if they are valid.
+func (h LinkHead) withConnections(d *Decoder, agents int) LinkHead {
 	number := func() breaks.Number { return breaks.Number{Birth: d.Int(), Breaks: d.Int()} }
 	whole := h
 	whole.DisconnectAfter = time.Duration(d.Int())
+	if whole.DisconnectAfter == 0 {
+		return h
+	}
 	whole.Listens = d.Int() > 0
 	whole.First = breaks.Position{Connection: number(), Index: d.Int()}
 	for range min(d.Int(), Pairs(agents)) {
 		whole.Connections = append(whole.Connections, number())
 	}
-	if d.HasFailed || whole.DisconnectAfter == 0 {
+	if d.HasFailed {
 		return h
 	}
 	return whole

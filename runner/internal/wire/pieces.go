@@ -40,8 +40,8 @@ func PieceOf(packet []byte, at, size int) (piece []byte, end int) {
 	return append(piece, packet[at:end]...), end
 }
 
-// SenderOf checks the head in the first bytes of a packet or a piece.
-func (c Codec) SenderOf(start []byte, authenticate func(model.ID) error) (model.ID, error) {
+// ReadHead checks and returns the head in the first bytes of a packet or a piece.
+func (c Codec) ReadHead(start []byte, authenticate func(model.ID) error) (Head, error) {
 	start = start[:min(len(start), maxCached)]
 	if rest, isPiece := bytes.CutPrefix(start, piecePrefix); isPiece {
 		d := Decoder{Rest: rest}
@@ -50,7 +50,7 @@ func (c Codec) SenderOf(start []byte, authenticate func(model.ID) error) (model.
 		start = d.Bytes()
 	}
 	h, _, err := c.Decode(headOf(start), authenticate)
-	return h.From, err
+	return h, err
 }
 
 // Assembler joins pieces. It keeps at most one incomplete packet of each agent, and is safe for

@@ -36,8 +36,8 @@ func FuzzDecode(f *testing.F) {
 		f.Add(piece)
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		if from, err := c.SenderOf(body, anySender); err == nil && (from < 2 || from > 3) {
-			t.Fatalf("the sender is %d", from)
+		if h, err := c.ReadHead(body, anySender); err == nil && (h.From < 2 || h.From > 3) {
+			t.Fatalf("the sender is %d", h.From)
 		}
 		packet, _, err := NewAssembler(c).Add(body, anySender)
 		if err != nil {
@@ -63,6 +63,7 @@ func FuzzDecode(f *testing.F) {
 func FuzzLinkHead(f *testing.F) {
 	stamps := slices.Clip(AppendStamps(nil, continuity.Stamp{}, continuity.Stamp{}))
 	f.Add(LinkHead{Births: []int{1, 2, 3}, DisconnectAfter: 5, Listens: true, Connections: make([]breaks.Number, 3)}.Append(nil))
+	f.Add(LinkHead{HasPort: true, Question: 6, Answer: 7}.Append(nil))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		first := ReadLinkHead(append(stamps, text...), 3)
 		second := ReadLinkHead(first.Append(stamps), 3)
@@ -76,6 +77,29 @@ func TestAHeadWithoutConnectionsIsAsInEarlierReleases(t *testing.T) {
 	h := LinkHead{Tick: 1, Previous: 2, Births: []int{3}, RetriedAt: 4, First: breaks.Position{Index: 5}}
 	if got := h.Append(nil); !bytes.Equal(got, []byte{1, 2, 0, 0, 0, 0, 0, 1, 3, 4}) {
 		t.Errorf("the head is %v", got)
+	}
+}
+
+// Earlier releases read a head up to its last connection, or up to a DisconnectAfter of 0.
+func TestTheEntranceFollowsWhatEarlierReleasesRead(t *testing.T) {
+	stamps := slices.Clip(AppendStamps(nil, continuity.Stamp{}, continuity.Stamp{}))
+	for _, c := range []struct {
+		head LinkHead
+		tail []byte
+	}{
+		{LinkHead{IsKnown: true, Tick: 1}, []byte{0, 1, 6, 7}},
+		{LinkHead{IsKnown: true, DisconnectAfter: 5}, []byte{1, 6, 7}},
+		{LinkHead{IsKnown: true, DisconnectAfter: 5, Connections: make([]breaks.Number, 3)}, []byte{1, 6, 7}},
+	} {
+		h := c.head
+		h.HasPort, h.Question, h.Answer = true, 6, 7
+		text := h.Append(stamps)
+		if !bytes.Equal(text, append(c.head.Append(stamps), c.tail...)) {
+			t.Errorf("%+v is encoded as %v", h, text)
+		}
+		if got := ReadLinkHead(text, 3); !reflect.DeepEqual(got, h) {
+			t.Errorf("%+v becomes %+v", h, got)
+		}
 	}
 }
 
