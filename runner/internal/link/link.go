@@ -233,7 +233,7 @@ func (l *link) loadEntrance() delivery.Entrance {
 }
 
 // needsGreeting reports whether the agent has an address at which it has not answered, or has to hear the stamps
-// of this node. A Transport of the user gets a packet without messages only in the second case.
+// or the answer of this node. A Transport of the user gets a packet without messages only in the second case.
 func (l *link) needsGreeting() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
