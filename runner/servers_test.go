@@ -61,14 +61,32 @@ func withEachPostman(t *testing.T, test func(t *testing.T, agent model.Node, clu
 }
 
 func TestTwoServersThatAnswerEverythingWith200(t *testing.T) {
+	testTwoServers(t, func(http.ResponseWriter, error) {})
+}
+
+func TestTwoServersThatRefuseProbes(t *testing.T) {
+	testTwoServers(t, func(w http.ResponseWriter, err error) { http.Error(w, err.Error(), http.StatusBadRequest) })
+}
+
+func testTwoServers(t *testing.T, answerError func(w http.ResponseWriter, err error)) {
 	withEachPostman(t, func(t *testing.T, agent model.Node, cluster string) {
 		var nodes [3]atomic.Pointer[Node]
+		var hasReceived [3]atomic.Bool
 		peers := map[model.ID]string{}
 		for _, id := range model.IDs(2) {
-			peers[id] = serverOf(t, func(_ http.ResponseWriter, r *http.Request) {
+			peers[id] = serverOf(t, func(w http.ResponseWriter, r *http.Request) {
 				packet, _ := io.ReadAll(r.Body)
+				err := ErrStopped
 				if n := nodes[id].Load(); n != nil {
-					_ = n.Receive(packet)
+					err = n.Receive(packet)
+				}
+				switch {
+				case err == nil:
+					hasReceived[id].Store(true)
+				case !hasReceived[3-id].Load(): // until then, the sender cannot know that this node sends packets
+					w.WriteHeader(http.StatusGatewayTimeout)
+				default:
+					answerError(w, err)
 				}
 			})
 		}

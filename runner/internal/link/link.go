@@ -330,7 +330,7 @@ func (l *link) encode(p *packet) []byte {
 	h.Question, h.Answer = l.entrance.Question, l.answer
 	head := wire.Head{From: l.n.c.Self, Incarnation: incarnation, Number: s.Number, Link: h}
 	needsLinkHead := h.Question != 0 || h.Answer != 0
-	if needsLinkHead || !l.n.c.Roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
+	if needsLinkHead || !l.n.c.Roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, a response or a packet shows when the peer is upgraded
 		head.Stamps = l.n.c.Roster.Tell(l.to)
 	}
 	return l.codec.Encode(head, slices.Concat(p.messages, p.answers)...)

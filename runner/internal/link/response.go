@@ -143,8 +143,8 @@ func (r *route) takeEmptyResponse(ctx context.Context) error {
 	e, confirms := l.entrance.Probed(toProbe.asProbe(), int(time.Now().UnixNano()))
 	l.entrance = e
 	l.mu.Unlock()
-	if e.RefusesProbe && e.Way == delivery.Unknown { // it can be a release without stamps
-		r.n.Hear(r.to, nil, wire.LinkHead{})
+	if confirms && !r.n.c.Roster.HasHeard(r.to) { // the peer takes packets, but may never send one
+		r.n.meet(r.to, wire.LinkHead{})
 	}
 	switch {
 	case confirms:
