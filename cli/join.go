@@ -54,7 +54,7 @@ Each machine connects to all others, at any port, and only accepts those that kn
 Exit status:
 
   0  the search has ended; explore prints the report
-  2  bad usage, or the first machine cannot be reached any more
+  2  bad usage, or the first machine has not answered for ten minutes
   3  interrupted; the search waits until another machine joins`,
 		Flags:  connectionFlags(),
 		Action: join,

@@ -32,8 +32,12 @@ func (h *Host) startChildren(began time.Time) error {
 		}
 		return c.ended.Err() != nil
 	})
+	address := ""
+	if port := h.Port(); port != "" {
+		address = "127.0.0.1:" + port
+	}
 	for len(h.children) < h.members-1 {
-		command := h.start("127.0.0.1:" + h.Port())
+		command := h.start(address)
 		if err := command.Start(); err != nil {
 			return err
 		}

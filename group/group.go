@@ -25,7 +25,8 @@ type Options struct {
 	Credentials string
 
 	// Secret must be the same in all processes. Processes with another one cannot join. On an existing
-	// server, it signs all messages, but does not encrypt them.
+	// server, it signs all messages, but does not encrypt them. Searches with the same secret on one
+	// server share the processes that join: each process works for one search at a time.
 	Secret string
 
 	// Log, unless it is nil, is called with messages for the user, such as the loss of a process. It can be called from several
@@ -42,17 +43,26 @@ func (o Options) log(text string) {
 // NewSecret returns a random secret.
 func NewSecret() string { return rand.Text() }
 
-// hello is a message to the host from a process that is ready for a search, or that leaves.
+// hello is a message to all hosts from a process that is ready for a search, or that leaves.
+//
+// Only processes of the same program work together. But a host of any release must be able to refuse a
+// process of any other, so the subjects and the fields ID, Program, Leaves and Refused must stay.
 type hello struct {
 	ID      string `json:"id"`
 	Process int    `json:"process"` // its process ID
 	Program string `json:"program"` // see programDigest
+	Host    string `json:"host"`    // the host that has reserved the process; "": none
 	Leaves  bool   `json:"leaves"`
 }
 
-// order is a message from the host to another process. One without Members, End and Refused only shows
-// that the host is there.
+// order is a message from a host to another process. One without Reserves, Members, End and Refused only
+// shows that the host is there.
 type order struct {
+	Host string `json:"host"` // the ID of the sender
+
+	Reserves bool `json:"reserves"` // the host wants the process for its next attempt
+	IsParent bool `json:"parent"`   // with Reserves: the host starts its processes itself
+
 	Members []string         `json:"members"` // start a search with these members
 	Epoch   uint32           `json:"epoch"`
 	Setting trace.Setting    `json:"setting"`

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -12,6 +13,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/nats-io/nats.go"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/sys/deadline"
@@ -24,7 +27,7 @@ type Host struct {
 	link    *link
 	options Options
 	members int    // in all
-	epoch   uint32 // the number of the last search; higher than that of any earlier host
+	epoch   uint32 // the number of the last search
 
 	start    func(address string) *exec.Cmd // starts another process on this machine; or nil
 	children []*child
@@ -46,8 +49,8 @@ func Listen(address string, processes int, o Options) (*Host, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Processes that have waited for an earlier host must not confuse its searches with those of this one.
-	epoch := uint32(time.Now().Unix())
+	// Processes must not confuse the searches of this host with the searches of another, which can begin in the same second.
+	epoch := rand.Uint32N(1 << 31)
 	h := &Host{link: l, options: o, members: processes, epoch: epoch}
 	if err := l.subscribe("host", h.receive); err != nil {
 		l.close()
@@ -57,16 +60,19 @@ func Listen(address string, processes int, o Options) (*Host, error) {
 }
 
 // Start makes the host start the other processes on this machine. command returns a command that calls Join with the
-// given address.
+// given address, which is empty if the options name a server.
 func (h *Host) Start(command func(address string) *exec.Cmd) { h.start = command }
 
-// Port returns the port that other processes can join.
+// Port returns the port that other processes can join, or "" if the options name a server.
 func (h *Host) Port() string {
+	if h.link.server == nil {
+		return ""
+	}
 	_, port, _ := net.SplitHostPort(h.link.server.ClusterAddr().String())
 	return port
 }
 
-// Close ends all other processes.
+// Close ends all other processes, except for processes that another search with the same secret can need.
 func (h *Host) Close() {
 	// The order can be lost while the connections close, so it is repeated until all have left. Those that
 	// do not receive it end later by themselves.
@@ -84,9 +90,14 @@ func (h *Host) endOthers() (left bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, v := range h.visitors {
-		_ = h.link.sendJSON("order."+v.ID, order{End: true})
+		_ = h.send(v.ID, order{End: true})
 	}
 	return len(h.visitors) > 0
+}
+
+func (h *Host) send(id string, o order) error {
+	o.Host = h.link.id
+	return h.link.sendJSON("order."+id, o)
 }
 
 // receive handles the message of a process that is ready.
@@ -108,16 +119,16 @@ func (h *Host) receive(data []byte) {
 	case i < 0:
 		h.visitors = append(h.visitors, visitor{v, time.Now()})
 	default:
-		h.visitors[i].heard = time.Now()
+		h.visitors[i] = visitor{v, time.Now()}
 	}
-	_ = h.link.sendJSON("order."+v.ID, reply) // the process asks again
+	_ = h.send(v.ID, reply) // the process asks again
 }
 
 // ready returns the processes that have announced themselves since a time, and still do.
 func (h *Host) ready(since time.Time) []visitor {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(h.visitors), func(v visitor) bool { return v.heard.Before(since) || time.Since(v.heard) > 5*helloEvery })
+	return slices.DeleteFunc(slices.Clone(h.visitors), func(v visitor) bool { return v.heard.Before(since) || time.Since(v.heard) > lease })
 }
 
 // Explore is explorer.Explore with all processes. It waits until they have joined. Without
@@ -242,8 +253,12 @@ func (h *Host) explore(ctx, limited context.Context, sys model.System, o order) 
 	h.epoch++
 	o.Epoch = h.epoch
 	for _, id := range o.Members[1:] {
-		if err := h.link.sendJSON("order."+id, o); err != nil {
-			return nil, err
+		err := h.send(id, o)
+		if errors.Is(err, nats.ErrMaxPayload) {
+			return nil, fmt.Errorf("the setting of the search does not fit into a message of %d bytes: raise max_payload of the NATS server", h.link.conn.MaxPayload())
+		}
+		if err != nil {
+			return nil, &lostError{err.Error()}
 		}
 	}
 	m := newMember(h.link, h.epoch, o.Members)
@@ -265,14 +280,13 @@ func (h *Host) explore(ctx, limited context.Context, sys model.System, o order) 
 func (h *Host) assemble(ctx context.Context) ([]string, error) {
 	began := time.Now() // the members of the last search must announce themselves again
 	for joined := 0; ; {
+		if err := h.link.failure(); err != nil {
+			return nil, err
+		}
 		if err := h.startChildren(began); err != nil {
 			return nil, err
 		}
-		ids := []string{h.link.id}
-		for _, v := range h.ready(began) {
-			ids = append(ids, v.ID)
-		}
-		ids = ids[:min(len(ids), h.members)]
+		ids := append([]string{h.link.id}, h.reserve(h.ready(began))...)
 		if len(ids) != joined+1 && h.start == nil {
 			joined = len(ids) - 1
 			h.options.log(fmt.Sprintf("%d of %d machines are ready", len(ids), h.members))
@@ -286,4 +300,24 @@ func (h *Host) assemble(ctx context.Context) ([]string, error) {
 		case <-time.After(helloEvery / 4):
 		}
 	}
+}
+
+// reserve asks as many processes as the search needs to work for no other host. It returns the IDs of
+// the processes that have agreed. A reservation expires unless it is repeated.
+func (h *Host) reserve(ready []visitor) (agreed []string) {
+	var free []string
+	for _, v := range ready {
+		switch v.Host {
+		case h.link.id:
+			agreed = append(agreed, v.ID)
+		case "":
+			free = append(free, v.ID)
+		}
+	}
+	needed := max(0, h.members-1)
+	wanted := slices.Concat(agreed, free)
+	for _, id := range wanted[:min(len(wanted), needed)] {
+		_ = h.send(id, order{Reserves: true, IsParent: h.start != nil}) // assemble repeats it
+	}
+	return agreed[:min(len(agreed), needed)]
 }

@@ -3,7 +3,6 @@ package group
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"net"
 	"os"
 	"slices"
@@ -17,6 +16,9 @@ import (
 // Join takes part in the search of the host at an address, "HOST:PORT", until it is complete. It waits for the host if
 // necessary. The address is ignored if the options name a server. system returns the system for a setting.
 // If the context is cancelled, Join returns its error, and the host waits for another process.
+//
+// If the host stops answering, Join returns an error after ten minutes, or after 15 seconds if the host has
+// started the process.
 func Join(ctx context.Context, address string, o Options, system func(trace.Setting) (model.System, error)) error {
 	listen := ":0"
 	if host, _, _ := net.SplitHostPort(address); host == "localhost" || net.ParseIP(host).IsLoopback() {
@@ -40,15 +42,13 @@ func Join(ctx context.Context, address string, o Options, system func(trace.Sett
 	if err != nil {
 		return err
 	}
-	err = awaitOrders(ctx, l, orders, o.log, system)
+	err = awaitOrders(ctx, l, orders, newWaiter(o, time.Now()), system)
 	_ = l.sendJSON("host", hello{ID: l.id, Leaves: true}) // the host notices anyway, but later
 	return err
 }
 
-// awaitOrders announces the process to the host, until an order ends this.
-func awaitOrders(ctx context.Context, l *link, orders <-chan order, log func(string), system func(trace.Setting) (model.System, error)) error {
-	began := time.Now()
-	var heard time.Time // from the host
+// awaitOrders announces the process to the hosts, and takes part in their searches, until no host needs it.
+func awaitOrders(ctx context.Context, l *link, orders <-chan order, w *waiter, system func(trace.Setting) (model.System, error)) error {
 	tick := time.NewTimer(0)
 	defer tick.Stop()
 	for {
@@ -56,15 +56,15 @@ func awaitOrders(ctx context.Context, l *link, orders <-chan order, log func(str
 		case <-ctx.Done():
 			return ctx.Err()
 		case next := <-orders:
-			switch {
-			case next.End:
-				return nil
-			case next.Refused != "":
-				return errors.New(next.Refused)
-			case slices.Contains(next.Members, l.id):
+			before := w.reservation(time.Now())
+			w.hear(next, time.Now())
+			if slices.Contains(next.Members, l.id) && next.Host == w.reserver {
 				takePart(ctx, l, next, system)
+				w.serve(next.Host, time.Now())
 			}
-			heard = time.Now()
+			if next.End || w.reservation(time.Now()) != before { // the host waits for the answer
+				tick.Reset(0)
+			}
 			continue
 		case <-tick.C:
 			tick.Reset(helloEvery)
@@ -72,15 +72,14 @@ func awaitOrders(ctx context.Context, l *link, orders <-chan order, log func(str
 		if ctx.Err() != nil { // before the host counts on this process again
 			return ctx.Err()
 		}
-		if err := l.sendJSON("host", hello{ID: l.id, Process: os.Getpid(), Program: l.program}); err != nil {
+		if isDone, err := w.check(time.Now()); isDone {
 			return err
 		}
-		switch {
-		case !heard.IsZero() && time.Since(heard) > patience:
-			return errors.New("the machine that started the search does not answer")
-		case heard.IsZero() && !began.IsZero() && time.Since(began) > patience/3:
-			log("still waiting: check that the search is running, that its address is right, and that the secret is the same")
-			began = time.Time{}
+		if err := l.failure(); err != nil {
+			return err
+		}
+		if l.conn.IsConnected() { // otherwise, the client would save all hellos of an outage
+			_ = l.sendJSON("host", hello{ID: l.id, Process: os.Getpid(), Program: l.program, Host: w.reservation(time.Now())}) // it is repeated
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
@@ -44,7 +45,9 @@ func connect(listen, join, url string, o *Options) (*link, error) {
 	}
 	digest := sha256.Sum256([]byte("caulk" + o.Secret))
 	l := &link{id: rand.Text(), program: program, prefix: "caulk." + hex.EncodeToString(digest[:8]) + "."}
-	options := []nats.Option{nats.Name("caulk"), nats.MaxReconnects(-1)}
+	// The default handler prints each error. link.failure returns the errors that matter.
+	ignore := func(*nats.Conn, *nats.Subscription, error) {}
+	options := []nats.Option{nats.Name("caulk"), nats.MaxReconnects(-1), nats.ErrorHandler(ignore)}
 	if url == "" {
 		if err := l.serve(listen, join, o.Secret); err != nil {
 			l.close()
@@ -107,7 +110,7 @@ func (l *link) serve(listen, join, secret string) error {
 
 // routeRetries is how often a server tries again, once a second, to reach one that it has discovered
 // through the host. By default, NATS retries only the routes that are configured.
-const routeRetries = 600
+const routeRetries = int(maxOutage / time.Second)
 
 // embedded returns the options of an embedded server, which listens for others at a host and port.
 func embedded(name, host string, port int, join, secret string) *server.Options {
@@ -141,8 +144,26 @@ func (l *link) subscribe(subject string, f func(data []byte)) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(s.SetPendingLimits(-1, -1), l.conn.Flush())
+	err = errors.Join(s.SetPendingLimits(-1, -1), l.conn.Flush())
+	return cmp.Or(l.failure(), err)
 }
+
+// failure returns an error if waiting cannot help: the server has refused a subject, or the client no
+// longer reconnects. NATS reports neither to the call that has caused it.
+func (l *link) failure() error {
+	switch err := l.conn.LastError(); {
+	case errors.Is(err, nats.ErrPermissionViolation):
+		return fmt.Errorf("%w: allow this user of the NATS server to publish and subscribe to caulk.>", err)
+	case errors.Is(err, nats.ErrMaxSubscriptionsExceeded):
+		return fmt.Errorf("%w: allow each connection to the NATS server two subscriptions", err)
+	case l.conn.IsClosed():
+		return fmt.Errorf("the connection to the NATS server has ended (%w): check the credentials, and the log of the server", cmp.Or(err, nats.ErrConnectionClosed))
+	}
+	return nil
+}
+
+// maxData returns the number of bytes that send accepts. It can change with each new connection.
+func (l *link) maxData() int { return int(l.conn.MaxPayload()) - l.signer.size() }
 
 func (l *link) send(subject string, data []byte) error {
 	return l.conn.Publish(l.prefix+subject, l.signer.sign(subject, data))
@@ -163,9 +184,16 @@ func (l *link) receive(data []byte) {
 	case !ok:
 	case m != nil && m.epoch == x.epoch:
 		m.receive(x)
-	case x.kind == ping && x.epoch <= l.failed.Load(): // a member of a successful search needs no answer: it has all data
+	case x.kind == ping && l.hasFailed(x.epoch): // a member of a successful search needs no answer: it has all data
 		_ = l.send(string(x.data), message{epoch: x.epoch, kind: lost, data: []byte("the search has ended")}.encode()) // it asks again
 	}
+}
+
+// hasFailed reports whether a search is the last one that has failed, or an earlier search of the same
+// host. Each host counts its epochs from a random number, so the epochs of other hosts are far away.
+func (l *link) hasFailed(epoch uint32) bool {
+	const near = 1 << 10
+	return l.failed.Load()-epoch < near
 }
 
 // programDigest returns a digest of the running program, which must be the same in all processes.

@@ -60,7 +60,7 @@ const (
 
 const (
 	patience  = 15 * time.Second // how long a member can be silent
-	partSize  = 256 << 10
+	maxPart   = 256 << 10
 	inTransit = 32 << 20 // the number of bytes that can be on their way to a member
 )
 
@@ -139,12 +139,17 @@ func (m *member) leave(err error) {
 	if _, ok := err.(*lostError); ok {
 		kind = lost
 	}
+	reason := []byte(err.Error())
+	reason = reason[:min(len(reason), m.partSize())]
 	for i := range m.ids {
 		if i != m.self {
-			m.send(i, kind, 0, []byte(err.Error()))
+			m.send(i, kind, 0, reason)
 		}
 	}
 }
+
+// partSize returns the number of bytes of data that fit into a message.
+func (m *member) partSize() int { return max(1, min(maxPart, m.link.maxData()-headerSize)) }
 
 func (m *member) send(to int, kind byte, number uint32, data []byte) {
 	if err := m.link.send(m.ids[to], message{m.epoch, uint16(m.self), kind, number, data}.encode()); err != nil {
@@ -256,6 +261,7 @@ func (m *member) Exchange(to [][]byte) (from [][]byte, err error) {
 
 // sendParts sends the next part of the data for each member that can take one. It returns false if there is none.
 func (m *member) sendParts(rest [][]byte, sent []bool) (progress bool) {
+	partSize := m.partSize()
 	window := max(2, inTransit/partSize/len(rest))
 	for i := range rest {
 		p := &m.peers[i]

@@ -22,6 +22,14 @@ func (key signer) signature(subject string, data []byte) []byte {
 	return mac.Sum(nil)
 }
 
+// size returns the number of bytes that sign adds.
+func (key signer) size() int {
+	if key == nil {
+		return 0
+	}
+	return sha256.Size
+}
+
 // sign returns the data after its signature.
 func (key signer) sign(subject string, data []byte) []byte {
 	if key == nil {
