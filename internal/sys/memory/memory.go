@@ -27,9 +27,8 @@ type Limit struct {
 	overhead int64
 
 	held      int64 // memory of the Go runtime at the last measurement
-	enforcing bool  // see Enforce
-	enforced  bool  // the limit of the Go runtime has been changed
-	former    int64 // from this value
+	enforcing int   // the calls of Enforce that are not yet restored
+	enforced  bool  // the search has a request in runtimeLimit
 }
 
 // New returns a limit, whose value can change later; 0: what the machine and the container have left.
@@ -80,32 +79,34 @@ func (m *Limit) Allows(need int64) bool {
 	return m.held+m.overhead+need <= m.Bytes()-2*m.margin()
 }
 
-// Enforce lets the limit apply to the Go runtime, until restore is called.
+// Enforce lets the limit apply to the Go runtime, until restore is called. Calls can be nested, and
+// several searches can enforce their limits at the same time.
 func (m *Limit) Enforce() (restore func()) {
-	m.enforcing = true
+	m.enforcing++
 	if *m.limit > 0 {
 		m.measure(InUse())
 	}
 	return func() {
-		if m.enforced {
-			debug.SetMemoryLimit(m.former)
+		m.enforcing--
+		if m.enforcing == 0 && m.enforced {
+			m.enforced = false
+			runtimeLimit.withdraw(m)
 		}
 	}
 }
 
-// tellRuntime sets the limit of the Go runtime to what remains for it, unless the user has set a lower one.
-// Searches without a limit of their own can run at the same time. So they set it only if memory becomes
-// scarce, and if nobody else has.
+// tellRuntime asks the Go runtime to stay within what remains for it. A search without a limit of its
+// own asks only if memory becomes scarce, and if the user has set no limit.
 func (m *Limit) tellRuntime() {
-	if !m.enforcing {
+	if m.enforcing == 0 {
 		return
 	}
 	if !m.enforced {
-		m.former = debug.SetMemoryLimit(-1)
-		m.enforced = *m.limit > 0 || m.held > m.machine/4 && m.former == math.MaxInt64
+		isScarce := m.held > m.machine/4
+		m.enforced = *m.limit > 0 || isScarce && runtimeLimit.ofUser() == math.MaxInt64
 	}
 	if m.enforced {
-		debug.SetMemoryLimit(min(m.former, max(1, m.Bytes()-m.overhead-m.margin()/2)))
+		runtimeLimit.request(m, max(1, m.Bytes()-m.overhead-m.margin()/2))
 	}
 }
 
