@@ -61,7 +61,7 @@ func vet(c *command.Call) (err error) {
 		build = slices.Insert(build, 1, "-mod=mod", "-modfile="+copied+".mod")
 	}
 	if err := runReporting(c.Context, c.Stderr, "go", build...); err != nil {
-		return fmt.Errorf("cannot build the analyzer (%w): in a module that requires caulk, run go get %s", err, vetProgram)
+		return fmt.Errorf("cannot build the analyzer (%w): in a module that requires caulk, run go mod edit -tool %s, and then go mod tidy", err, vetProgram)
 	}
 	err = runReporting(c.Context, c.Stdout, tool, packages...)
 	if _, reported := errors.AsType[*exec.ExitError](err); reported && c.Context.Err() == nil {

@@ -1,6 +1,7 @@
 name: release
 
 # Builds the command from the tag of a release, and publishes it. The tags of the other modules contain a slash, and do not match.
+# Push the tag alone: GitHub starts no workflow for a push of more than three tags.
 on:
   push:
     tags: ["v*"]

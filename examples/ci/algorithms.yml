@@ -1,6 +1,7 @@
 # Runs the scenarios on every push, shows their verdicts in the summary, and uploads their pictures and pages with an index.html.
 # Copy it to .github/workflows/. It needs caulk as a tool:
-#   go get -tool github.com/caulk-go/caulk/cmd/caulk
+#   go mod edit -tool github.com/caulk-go/caulk/cmd/caulk
+#   go mod tidy
 name: algorithms
 
 on: [push, pull_request]

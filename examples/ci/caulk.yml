@@ -31,6 +31,7 @@ jobs:
           name: caulk
           path: out
       - uses: github/codeql-action/upload-sarif@v4
-        if: always() && hashFiles('out/lock.sarif') != ''
+        # A push of Dependabot has a read-only token, so its upload would fail. Its pull request can upload.
+        if: always() && hashFiles('out/lock.sarif') != '' && (github.event_name != 'push' || github.actor != 'dependabot[bot]')
         with:
           sarif_file: out/lock.sarif

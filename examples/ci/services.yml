@@ -1,6 +1,7 @@
 # Checks services and clusters on every push, and with more effort each night.
 # Copy it to .github/workflows/, and change the packages. It needs caulk as a tool:
-#   go get -tool github.com/caulk-go/caulk/cmd/caulk
+#   go mod edit -tool github.com/caulk-go/caulk/cmd/caulk
+#   go mod tidy
 name: caulk
 
 on:
