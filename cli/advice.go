@@ -13,8 +13,8 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // After a search that a limit has ended, the command suggests smaller settings. It suggests only what it has tried, because a
@@ -70,7 +70,7 @@ func advise(c *command.Call, sys *model.System, r *explorer.Report, o explorer.O
 			}
 			flags = timeouts.Flags(&small)[2:] // without --algo
 		}
-		r.Size.Advice = append(r.Size.Advice, explorer.Advice{Text: "search with " + trace.CommandLine(flags...) + ": " + fmt.Sprintf(format, args...), Flags: flags})
+		r.Size.Advice = append(r.Size.Advice, explorer.Advice{Text: "search with " + shell.Line(flags...) + ": " + fmt.Sprintf(format, args...), Flags: flags})
 	}
 	for _, t := range largestViolations(violated) {
 		suggest(t, "it finds a violation of %q in %s", t.Violation.Property, printable.Plural(t.States, "state"))

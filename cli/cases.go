@@ -14,7 +14,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
-	"github.com/caulk-go/caulk/trace"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 )
 
 // testProgram is the test binary of a package, in which a command runs.
@@ -84,7 +84,7 @@ func (p *testProgram) list(cases []servicetest.Case) string {
 	var names []string
 	for _, c := range cases {
 		for _, name := range c.Names() {
-			names = append(names, trace.CommandLine(p.pkg+"."+name))
+			names = append(names, shell.Line(p.pkg+"."+name))
 		}
 	}
 	return strings.Join(names, ", ")

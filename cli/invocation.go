@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/trace"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 )
 
 // invocation returns the shell command that runs a program with this path again. A program run
@@ -17,10 +17,10 @@ import (
 func invocation(path string) string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok || !strings.Contains(filepath.ToSlash(path), "/go-build") {
-		return trace.CommandLine(strings.TrimSuffix(path, ".exe"))
+		return shell.Program(strings.TrimSuffix(path, ".exe"))
 	}
 	here, _ := os.Getwd() // without it, there is no go.mod
-	return trace.CommandLine(goRun(info, here, mainFile())...)
+	return shell.Line(goRun(info, here, mainFile())...)
 }
 
 // goRun returns the command that runs a program from a folder. main is the file with its main function.

@@ -17,6 +17,7 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -113,7 +114,7 @@ func checkDebug(c *command.Call, sys *model.System) {
 func debugPath(c *command.Call, sys *model.System, path trace.Path) error {
 	defer c.Watchdog.Pause()()
 	// The path has its own setting, so it can still fail after a fix that a parameter turns on.
-	fmt.Fprintln(c.Stdout, "setting:", printable.Line(trace.CommandLine(timeouts.Flags(sys)...)))
+	fmt.Fprintln(c.Stdout, "setting:", printable.Line(shell.Line(timeouts.Flags(sys)...)))
 	r, err := debug.Follow(*sys, path, c.Stdout)
 	if err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
-	"github.com/caulk-go/caulk/trace"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 )
 
 // strictFlags returns the flags that let caveats fail a command.
@@ -64,5 +64,5 @@ func setStatus(c *command.Call, r *explorer.Report) (strictFailure string) {
 			words = append(words, "--accept", value)
 		}
 	}
-	return "--strict fails on " + printable.Plural(int64(len(open)), "caveat") + ". If the system is meant to be so, add " + trace.CommandLine(words...)
+	return "--strict fails on " + printable.Plural(int64(len(open)), "caveat") + ". If the system is meant to be so, add " + shell.Line(words...)
 }

@@ -124,7 +124,7 @@ func artifacts(stored, name string, sys *model.System, r *explorer.Report, failu
 		told.Setting = strings.TrimSpace(title + " " + told.Setting)
 		named.Violation.Story = told.Clean().Encode()
 		named.Diagram = reported.Redrawn(r.Diagram, told)
-		page := reported.Page{Name: name, Verdict: wording.OfTest(r).Headline, Report: text, Command: shell("replay", stored), Story: told, System: sys}
+		page := reported.Page{Name: name, Verdict: wording.OfTest(r).Headline, Report: text, Command: caulkLine("replay", stored), Story: told, System: sys}
 		if err := addPath(files, &renamed, r.Violation, page); err != nil {
 			return files, err
 		}

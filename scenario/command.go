@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -95,11 +96,11 @@ func withSettingOf(sys model.System, maker *model.Algorithm) model.System {
 // nameOf returns the name under which the caulk command finds a test.
 func nameOf(t testing.TB) string { return source.TestPackage() + "." + t.Name() }
 
-// shell returns a line that runs the caulk command with the build flags of this test.
-func shell(words ...string) string {
-	line := trace.CommandLine(append([]string{"caulk"}, words...)...)
+// caulkLine returns a line that runs the caulk command with the build flags of this test.
+func caulkLine(words ...string) string {
+	line := shell.Line(append([]string{"caulk"}, words...)...)
 	if flags := source.GoFlags(); flags != "" {
-		return "GOFLAGS=" + trace.CommandLine(flags) + " " + line
+		return shell.WithVariable("GOFLAGS", flags, line)
 	}
 	return line
 }
@@ -118,18 +119,18 @@ func reproducing(t testing.TB) string { return "To reproduce it:\n    " + goTest
 // goTest returns a line that runs only a test.
 func goTest(t testing.TB) string {
 	words := append([]string{"go", "test"}, source.BuildArgs()...)
-	return trace.CommandLine(append(words, "-run", source.Pattern(t.Name()))...)
+	return shell.Line(append(words, "-run", source.Pattern(t.Name()))...)
 }
 
 // drawing returns the lines that say how to look at the system with a name.
 func drawing(name string, r *explorer.Report) string {
 	const install = "(after go install github.com/caulk-go/caulk/cmd/caulk@main)"
 	if r == nil || r.Violation == nil {
-		return fmt.Sprintf("To draw it, or to step through it in a browser %s:\n    %s\n    %s", install, shell("explore", name, "--svg", "states.svg"), shell("serve", name))
+		return fmt.Sprintf("To draw it, or to step through it in a browser %s:\n    %s\n    %s", install, caulkLine("explore", name, "--svg", "states.svg"), caulkLine("serve", name))
 	}
-	text := fmt.Sprintf("To draw it, or to try other moves in a browser %s:\n    %s\n    %s", install, shell("explore", name, "--sequence", outcome.PictureFile), shell("serve", name))
+	text := fmt.Sprintf("To draw it, or to try other moves in a browser %s:\n    %s\n    %s", install, caulkLine("explore", name, "--sequence", outcome.PictureFile), caulkLine("serve", name))
 	text += fmt.Sprintf("\nTo debug a handler, save the path, add your prints, and replay it (for a breakpoint, see scenario.Debug):\n    %s\n    %s",
-		shell("explore", name, "--json", pathFile), shell("replay", pathFile, "--debug"))
+		caulkLine("explore", name, "--json", pathFile), caulkLine("replay", pathFile, "--debug"))
 	if outcome.IsWanted() {
 		return text
 	}

@@ -3,6 +3,7 @@ package trace
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -189,7 +190,8 @@ func (s Setting) Allowed() string {
 }
 
 // CommandLine returns a command as one line that a shell splits into these arguments
-// again. It quotes only arguments that need it.
+// again. It quotes only arguments that need it in sh, bash, zsh or PowerShell. PowerShell
+// cannot read the result if an argument has an apostrophe, or a character that cannot be printed.
 func CommandLine(args ...string) string {
 	quoted := make([]string, len(args))
 	for i, arg := range args {
@@ -198,9 +200,13 @@ func CommandLine(args ...string) string {
 	return strings.Join(quoted, " ")
 }
 
+// misread matches the words of plain characters that a shell would change. zsh expands =name. PowerShell
+// expands @name, splits -a.b at the dot, and reads a comma as an operator.
+var misread = regexp.MustCompile(`^[=@,]|^-[^-].*[.,:]|^--,|,([-,@]|$)`)
+
 func quote(arg string) string {
 	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+=:,./@%"
-	if arg != "" && strings.Trim(arg, plain) == "" {
+	if arg != "" && strings.Trim(arg, plain) == "" && !misread.MatchString(arg) {
 		return arg
 	}
 	isHidden := func(r rune) bool { return !unicode.IsPrint(r) }

@@ -21,6 +21,7 @@ import (
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/show/viewer"
 	"github.com/caulk-go/caulk/internal/sys/hostname"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -63,7 +64,7 @@ type Config struct {
 
 // explore returns the command that explores a system.
 func (c Config) explore(sys *model.System) string {
-	return c.Name + " explore " + trace.CommandLine(timeouts.Flags(sys)...)
+	return c.Name + " explore " + shell.Line(timeouts.Flags(sys)...)
 }
 
 // commandOf returns the command that the page shows for the system of some flags.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // argument is a word of the command line that is neither a flag nor the value of one.
@@ -85,7 +85,7 @@ func (c *Call) unexpected(a argument) error {
 	switch {
 	case !c.isSecondValue(a):
 	case a.after.Repeatable:
-		hint = "repeat the flag: " + trace.CommandLine("--"+a.after.Name, a.value, "--"+a.after.Name, a.text)
+		hint = "repeat the flag: " + shell.Line("--"+a.after.Name, a.value, "--"+a.after.Name, a.text)
 	case a.after.Value == AgentList:
 		hint = fmt.Sprintf("separate agents by commas alone: --%s %s,%s", a.after.Name, strings.Trim(a.value, ","), strings.Trim(a.text, ","))
 	default:

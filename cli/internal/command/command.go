@@ -13,6 +13,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -117,7 +118,7 @@ func (p Program) Run(ctx context.Context, args []string) int {
 
 // Shell returns the command line that runs a command.
 func (p Program) Shell(command string, flags ...string) string {
-	return strings.TrimSpace(p.Invocation + " " + command + " " + trace.CommandLine(flags...))
+	return strings.TrimSpace(p.Invocation + " " + command + " " + shell.Line(flags...))
 }
 
 // Print writes a result to standard output.

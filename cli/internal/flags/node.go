@@ -12,6 +12,7 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
@@ -107,7 +108,7 @@ func ReadNode(c *command.Call) (runner.Config, io.Reader) {
 	}
 	config.Incarnation = Number(c, "incarnation", 0, 1<<30, 0)
 	config.Version = Number(c, "agent-version", 0, 1<<30, 0)
-	config.Explore = trace.CommandLine(append([]string{c.Name, "explore"}, c.Words(System())...)...) // without the parameters for a deployment
+	config.Explore = shell.Line(append([]string{c.Name, "explore"}, c.Words(System())...)...) // without the parameters for a deployment
 	config.Timer, config.Timers = timers(c)
 	config.DisconnectAfter = ReadDisconnectAfter(c)
 	config.Faults = links(c, sys)

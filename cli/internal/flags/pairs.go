@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
-	"github.com/caulk-go/caulk/trace"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 )
 
 // eachPair calls read for each value of a flag with a form such as KEY=VALUE. Only the optional keys can
@@ -44,7 +44,7 @@ func warnOfJoinedPairs(c *command.Call, name, text string) {
 	for _, pair := range pairs {
 		words = append(words, "--"+name, pair)
 	}
-	c.Warnf("%s is read as one key with one value; you probably meant %s", trace.CommandLine("--"+name, text), trace.CommandLine(words...))
+	c.Warnf("%s is read as one key with one value; you probably meant %s", shell.Line("--"+name, text), shell.Line(words...))
 }
 
 // splitPairs splits a text before each further key. If the first key is an ID, all must be.

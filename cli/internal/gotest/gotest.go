@@ -11,6 +11,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 	"github.com/caulk-go/caulk/trace"
 )
 
@@ -67,7 +68,7 @@ func (t *Test) write(b *bytes.Buffer, name, algorithms string) error {
 	if err := trace.Write(&path, t.Path); err != nil {
 		return err
 	}
-	command := "go test -run " + trace.CommandLine("^"+name+"$")
+	command := "go test -run " + shell.Line("^"+name+"$")
 	if t.Command != "" {
 		command = t.Command
 	}

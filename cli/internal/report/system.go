@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -149,7 +150,7 @@ func Algorithm(a *model.Algorithm, explore string) (string, error) {
 	section("properties", propertyRows(sys.Properties))
 	field("bug", a.Bug)
 	field("twins", printable.Line(printable.Enumerate(a.Twins, "and")))
-	fmt.Fprintf(&b, "\nTry: %s\n", strings.TrimSpace(explore+" "+trace.CommandLine(exampleFlags(a)...)))
+	fmt.Fprintf(&b, "\nTry: %s\n", strings.TrimSpace(explore+" "+shell.Line(exampleFlags(a)...)))
 	return b.String(), nil
 }
 

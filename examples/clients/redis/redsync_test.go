@@ -105,7 +105,7 @@ var measures = flag.Bool("cost", false, "run TestCost")
 
 // TestCost is a benchmark; a search needs a *testing.T. Two workers lock with two tries, and unlock.
 //
-//	go test -c && time ./redis.test -test.v -test.run Cost/crash -cost
+//	go test -c && time ./redis.test --test.v --test.run Cost/crash -cost
 func TestCost(t *testing.T) {
 	if !*measures {
 		t.Skip("a benchmark: run it with -cost")

@@ -44,6 +44,7 @@ var inward = []string{
 	"internal/agent/direct",
 	"internal/agent/renamed",
 	"trace",
+	"internal/sys/shell",
 	"internal/show/knob",
 	"internal/show/timeouts",
 	"internal/agent/smaller",

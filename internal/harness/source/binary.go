@@ -1,9 +1,12 @@
 package source
 
 import (
+	"fmt"
 	"regexp"
 	"runtime/debug"
 	"strings"
+
+	"github.com/caulk-go/caulk/internal/sys/shell"
 )
 
 // TestPackage returns the import path of the test's package, which works in each folder of its module.
@@ -15,11 +18,16 @@ func TestPackage() string {
 	return strings.TrimSuffix(info.Path, ".test")
 }
 
-// Pattern returns the value of -run that selects only the test with a name.
+// Pattern returns the value of -run that selects only the test with a name. It escapes apostrophes, because
+// the shells have no common spelling for a pattern with one.
 func Pattern(test string) string {
 	parts := strings.Split(test, "/")
 	for i, part := range parts {
 		parts[i] = "^" + regexp.QuoteMeta(part) + "$"
 	}
-	return strings.Join(parts, "/")
+	return quote.ReplaceAllStringFunc(strings.Join(parts, "/"), func(char string) string {
+		return fmt.Sprintf(`\x{%x}`, []rune(char)[0])
+	})
 }
+
+var quote = regexp.MustCompile("[" + shell.Apostrophes + "]")

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,7 +16,7 @@ import (
 	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/internal/harness/nocgo"
 	"github.com/caulk-go/caulk/internal/harness/source"
-	"github.com/caulk-go/caulk/trace"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 )
 
 // The flags of a test binary.
@@ -37,9 +38,25 @@ var _ = func() bool {
 		flag.Int(EffortFlag, 0, "the `amount` of work for each test of a service, a cluster or a node, in place of its Effort: 1 takes about 30 s")
 		flag.Uint64(SeedFlag, 0, "the `seed` of random executions")
 		flag.Bool(DetailsFlag, false, "print the whole verdict of a service that passes, and the calls that it has reached")
+		os.Args = joinFlags(os.Args)
 	}
 	return true
 }()
+
+// joinFlags repairs the flags of caulk in the arguments of a test binary. PowerShell passes -caulk.seed=7 as
+// the two words -caulk and .seed=7, and go test passes these words on.
+func joinFlags(args []string) (joined []string) {
+	for i, arg := range args {
+		name, _, _ := strings.Cut("caulk"+arg, "=")
+		isOwn := slices.Contains([]string{PathFlag, KeepFlag, EffortFlag, SeedFlag, DetailsFlag}, name)
+		if isOwn && i > 0 && args[i-1] == "-caulk" {
+			joined[len(joined)-1] += arg
+			continue
+		}
+		joined = append(joined, arg)
+	}
+	return joined
+}
 
 // Flag returns the value of a flag of the test binary as text.
 func Flag(name string) string {
@@ -108,17 +125,18 @@ func (c Call) Command(word string) string {
 	if controllable, err := bubble.Controllable(); controllable || err != nil {
 		words[0], words[1] = "caulk", "check"
 	}
-	words = append(words, "-v", "-run", c.Pattern(), fmt.Sprintf("-%s=%s-%s", PathFlag, word, c.ID()))
+	// The flags of caulk need no quotes, because joinFlags undoes what PowerShell does to them.
+	line := shell.Line(append(words, "-v", "-run", c.Pattern())...) + fmt.Sprintf(" -%s=%s-%s", PathFlag, word, c.ID())
 	if skipped := Skipped(); skipped != "" { // it can name a subtest that an execution starts
-		words = append(words, "-skip", skipped)
+		line += " " + shell.Line("-skip", skipped)
 	}
 	if effort := Effort(0); effort > 0 && bubble.CanSetProcessors() { // it decides how many processors a service sees
-		words = append(words, fmt.Sprintf("-%s=%d", EffortFlag, effort))
+		line += fmt.Sprintf(" -%s=%d", EffortFlag, effort)
 	}
 	if os.Getenv(nocgo.Retried) != "" { // with cgo, the path would run other code
-		return "CGO_ENABLED=0 " + trace.CommandLine(words...)
+		return shell.WithVariable("CGO_ENABLED", "0", line)
 	}
-	return trace.CommandLine(words...)
+	return line
 }
 
 // Skipped returns the value of the flag -skip of go test.

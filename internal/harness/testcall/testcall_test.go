@@ -1,11 +1,18 @@
 package testcall
 
 import (
+	"flag"
 	"os"
+	"os/exec"
+	"path"
 	"path/filepath"
+	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/caulk-go/caulk/internal/harness/nocgo"
 )
 
 func TestPathBelongsToOneCall(t *testing.T) {
@@ -71,6 +78,38 @@ func TestCommandKeepsBuildFlags(t *testing.T) {
 	t.Setenv("CAULK_BUILD_FLAGS", "-modfile=my old.mod")
 	command := Next(t).Command("abc")
 	if !strings.Contains(command, " '-modfile=my old.mod' -v -run ") {
+		t.Errorf("the command is %s", command)
+	}
+}
+
+// PowerShell splits each flag of caulk at its dot.
+func TestSplitFlagsAreJoined(t *testing.T) {
+	if Flag(PathFlag) != "" {
+		t.Log(Flag(PathFlag), Flag(KeepFlag), Effort(0), Seed(), Flag(DetailsFlag), flag.Args())
+		return
+	}
+	const args = "-caulk .path=2.0.a-1234 -caulk .keep -caulk .effort 3 --caulk.seed=7 -caulk .details -- -caulk .other .keep"
+	out, err := exec.Command(os.Args[0], strings.Fields("-test.v -test.run=^"+t.Name()+"$ "+args)...).CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "2.0.a-1234 true 3 7 true [-caulk .other .keep]") {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
+func TestCommandOfATestWithApostrophes(t *testing.T) {
+	t.Run("doesn't, can’t", func(t *testing.T) {
+		words := strings.Split(Next(t).Command("abc"), "'")
+		if len(words) != 3 || strings.Contains(words[1], "’") {
+			t.Fatalf("the pattern is not one word in single quotes: %q", words)
+		}
+		if !regexp.MustCompile(path.Base(words[1])).MatchString(path.Base(t.Name())) {
+			t.Errorf("%s does not select the test", words[1])
+		}
+	})
+}
+
+func TestCommandWithoutCgo(t *testing.T) {
+	t.Setenv(nocgo.Retried, "1")
+	if command := Next(t).Command("abc"); runtime.GOOS != "windows" && !strings.HasPrefix(command, "env CGO_ENABLED=0 ") {
 		t.Errorf("the command is %s", command)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
+	"github.com/caulk-go/caulk/internal/sys/shell"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/trace"
@@ -86,7 +87,7 @@ func (r *Reports) Exceed(b model.Budget, what, flags string) {
 	case r.Explore != "":
 		search = strings.Join(withoutFlags(strings.Split(r.Explore, " "), strings.Fields(flags)), " ") + " " + flags
 	case smaller.IsAsMade(r.System):
-		search = "explore " + trace.CommandLine(withoutFlags(searchFlags(r.System), strings.Fields(flags))...) + " " + flags
+		search = "explore " + shell.Line(withoutFlags(searchFlags(r.System), strings.Fields(flags))...) + " " + flags
 	}
 	r.Add(faultOf(b), fmt.Sprintf("%s, which the checked system does not allow: check it with %s", what, search))
 }
