@@ -23,7 +23,9 @@ func serverOf(t *testing.T, h http.HandlerFunc) string {
 // startPostman runs one of two agents until the test ends.
 func startPostman(t *testing.T, agent model.Node, c Config) *Node {
 	c.System = model.System{Agents: []model.Node{agent, agent}, Network: model.TCP}
-	c.Storage = &slot{}
+	if c.Storage == nil {
+		c.Storage = &slot{}
+	}
 	n, err := Start(c)
 	if err != nil {
 		t.Fatal(err)
@@ -132,5 +134,35 @@ func TestAPortBehindProxiesWithoutARoute(t *testing.T) {
 		postThrough(t, one, "b", 2)
 		left.Store(6)
 		awaitNotes(t, two, "b")
+	})
+}
+
+// The sender never hears of the restart, so its packets must not name the receiver's earlier run.
+func TestARestartBehindAServerWhoseNodeNeverSends(t *testing.T) {
+	withEachPostman(t, func(t *testing.T, agent model.Node, cluster string) {
+		var two atomic.Pointer[Node]
+		server := serverOf(t, func(w http.ResponseWriter, r *http.Request) {
+			packet, _ := io.ReadAll(r.Body)
+			if err := two.Load().Receive(packet); err != nil {
+				http.Error(w, err.Error(), http.StatusBadRequest)
+			}
+		})
+		receiver := Config{Self: 2, Cluster: cluster, Storage: &slot{}}
+		two.Store(startPostman(t, agent, receiver))
+		one := startPostman(t, agent, Config{Self: 1, Cluster: cluster, Peers: map[model.ID]string{2: server}})
+		postThrough(t, one, "a", 2)
+		awaitNotes(t, two.Load(), "a")
+		until(t, "the packet is confirmed", func() bool {
+			status, err := one.Status(t.Context())
+			return err == nil && status.Peers[0].Waiting == 0
+		})
+		two.Load().Stop()
+		<-two.Load().Ended()
+		two.Store(startPostman(t, agent, receiver))
+		postThrough(t, one, "b", 2)
+		until(t, "the second message arrives", func() bool {
+			notes, err := As[string, routed](two.Load()).State(t.Context())
+			return err == nil && strings.HasSuffix(notes, "b")
+		})
 	})
 }

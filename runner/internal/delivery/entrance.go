@@ -4,11 +4,12 @@ package delivery
 // before v0.1.4, or from a proxy without a route. The sender follows it with a probe, which is an
 // invalid packet. This table says when the empty 200 confirms the packet:
 //
-//	way \ probe   RefusedByCaulk   Refused      Accepted or NotFound             Unclear
-//	Port          if repeated      never; ask   never; ask                       never; ask
-//	Unknown       if repeated      if repeated  never; ask, unless HasRefused    never
-//	Server        if repeated      if repeated  if repeated, unless HasRefused   never
+//	way \ probe   RefusedByCaulk   Refused      Accepted or NotFound   Unclear
+//	Port          if repeated      never; ask   never; ask             never; ask
+//	Unknown       if repeated      if repeated  never; ask             never
+//	Server        if repeated      if repeated  if repeated            never
 //
+// Once a server has refused a probe, Accepted counts as Unclear.
 // The probe before the packet must have had such a result too, because a proxy can gain or lose its
 // route at any time.
 //
@@ -38,13 +39,30 @@ const (
 	RefusedByCaulk              // the status of an error, with the text of Node.Receive
 )
 
+// ProbeOf classifies a response. isError says whether its status can be that of an error of
+// Node.Receive, and hasText whether its body has the text of that error.
+func ProbeOf(status int, isError, hasText bool) Probe {
+	const statusOK, statusNotFound = 200, 404
+	switch {
+	case isError && hasText:
+		return RefusedByCaulk
+	case status == statusOK:
+		return Accepted
+	case status == statusNotFound:
+		return NotFound
+	case isError:
+		return Refused
+	}
+	return Unclear
+}
+
 // Entrance is what a node knows of the address of one peer. It is not stored.
 type Entrance struct {
 	Way      Way
 	Question int // the number that the peer has not sent back yet; 0: none
 
 	RefusesProbe bool  // the last probe was refused, and that counts
-	HasRefused   bool  // so was any probe since a port has last responded
+	HasRefused   bool  // some probe was refused since a port has last responded
 	Tolerance    Probe // the last result that was Accepted or NotFound
 }
 
@@ -75,7 +93,7 @@ func (e Entrance) Probed(result Probe, now int) (next Entrance, confirms bool) {
 		return next, e.RefusesProbe
 	}
 	e.RefusesProbe = false
-	mayTolerateAll := (result == Accepted || result == NotFound) && !e.HasRefused
+	mayTolerateAll := result == NotFound || (result == Accepted && !e.HasRefused)
 	if mayTolerateAll && e.Way == Server {
 		if result == e.Tolerance {
 			return e, true

@@ -14,10 +14,11 @@ func TestWhatConfirmsAnEmptyResponse(t *testing.T) {
 	}{
 		{Entrance{Way: Port}, [...]string{asks, asks, asks, asks, confirms}},
 		{Entrance{Way: Unknown}, [...]string{waits, asks, asks, confirms, confirms}},
-		{Entrance{Way: Unknown, HasRefused: true}, [...]string{waits, waits, waits, confirms, confirms}},
+		{Entrance{Way: Unknown, HasRefused: true}, [...]string{waits, waits, asks, confirms, confirms}},
 		{Entrance{Way: Server, Tolerance: Accepted}, [...]string{waits, confirms, asks, confirms, confirms}},
 		{Entrance{Way: Server, Tolerance: NotFound}, [...]string{waits, asks, confirms, confirms, confirms}},
-		{Entrance{Way: Server, Tolerance: Accepted, HasRefused: true}, [...]string{waits, waits, waits, confirms, confirms}},
+		{Entrance{Way: Server, Tolerance: Accepted, HasRefused: true}, [...]string{waits, waits, asks, confirms, confirms}},
+		{Entrance{Way: Server, Tolerance: NotFound, HasRefused: true}, [...]string{waits, waits, confirms, confirms, confirms}},
 	} {
 		for result, want := range c.want {
 			e, isEarly := c.start.Probed(Probe(result), 1)

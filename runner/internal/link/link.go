@@ -43,6 +43,8 @@ type link struct {
 	triedAt  atomic.Pointer[time.Time] // when that began
 	owesBeat atomic.Bool
 
+	heardAt atomic.Int64 // the time of the last packet of the peer
+
 	// Only run uses these.
 	sentAt         time.Time // when the last attempt began
 	unreachedSince time.Time // the first of the attempts that have failed in a row
@@ -60,7 +62,7 @@ type link struct {
 	dropped             int
 	heard               peerVersion
 	entrance            delivery.Entrance
-	answer              int // the question in the last packet that Node.Receive has had of the peer
+	echo                int // the question in the last packet that Node.Receive has had of the peer
 	owesGreeting        bool
 	failing             bool // the last call of Send returned an error
 	connected           bool // see PeerStatus
@@ -232,6 +234,11 @@ func (l *link) loadEntrance() delivery.Entrance {
 	return l.entrance
 }
 
+// getsHeartbeats reports whether the peer's packets keep arriving, in a system whose nodes expect that.
+func (l *link) getsHeartbeats() bool {
+	return l.n.connections != nil && time.Since(time.Unix(0, l.heardAt.Load())) < l.n.c.DisconnectAfter
+}
+
 // needsGreeting reports whether the agent has an address at which it has not answered, or has to hear the stamps
 // or the answer of this node. A Transport of the user gets a packet without messages only in the second case.
 func (l *link) needsGreeting() bool {
@@ -327,10 +334,10 @@ func (l *link) encode(p *packet) []byte {
 		h.Addressee, incarnation = p.messages[0].Addressee, p.messages[0].Incarnation
 	}
 	h.First = l.firstPosition(p)
-	h.Question, h.Answer = l.entrance.Question, l.answer
+	h.Question, h.Answer = l.entrance.Question, l.echo
 	head := wire.Head{From: l.n.c.Self, Incarnation: incarnation, Number: s.Number, Link: h}
-	needsLinkHead := h.Question != 0 || h.Answer != 0
-	if needsLinkHead || !l.n.c.Roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, a response or a packet shows when the peer is upgraded
+	needsLinkHead := h.Question != 0 || h.Answer != 0 || l.getsHeartbeats()
+	if needsLinkHead || !l.n.c.Roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
 		head.Stamps = l.n.c.Roster.Tell(l.to)
 	}
 	return l.codec.Encode(head, slices.Concat(p.messages, p.answers)...)

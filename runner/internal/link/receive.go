@@ -3,6 +3,7 @@ package link
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
@@ -52,8 +53,9 @@ func (n *Net) Receive(packet []byte) error {
 		return nil
 	}
 	l := n.linkTo(h.From)
+	l.heardAt.Store(time.Now().UnixNano())
 	l.mu.Lock()
-	l.answer = h.Link.Question
+	l.echo = h.Link.Question
 	l.entrance = l.entrance.Hear(false, h.Link.Answer, false) // the rest must pass the roster
 	l.mu.Unlock()
 	if h.Link.Question != 0 {
@@ -99,6 +101,7 @@ func (n *Net) receive(packet []byte, authenticate func(from model.ID) error) (re
 		n.Dropped.Add(int64(count))
 		return receipt{from: h.From}, nil
 	}
+	n.linkTo(h.From).heardAt.Store(time.Now().UnixNano())
 	misfits := count - len(received) - len(answers)
 	r := n.enqueue(h, received, misfits)
 	if r.fate != delivery.Ignored && r.fate != delivery.Overtaken {

@@ -66,17 +66,7 @@ func (a response) isRefusal() bool {
 
 // asProbe classifies the response to a probe.
 func (a response) asProbe() delivery.Probe {
-	switch {
-	case a.isRefusal() && a.says(probeError):
-		return delivery.RefusedByCaulk
-	case a.status == http.StatusOK:
-		return delivery.Accepted
-	case a.status == http.StatusNotFound:
-		return delivery.NotFound
-	case a.isRefusal():
-		return delivery.Refused
-	}
-	return delivery.Unclear
+	return delivery.ProbeOf(a.status, a.isRefusal(), a.says(probeError))
 }
 
 // asksAgain reports whether a node that runs cannot take a packet now.
@@ -143,8 +133,8 @@ func (r *route) takeEmptyResponse(ctx context.Context) error {
 	e, confirms := l.entrance.Probed(toProbe.asProbe(), int(time.Now().UnixNano()))
 	l.entrance = e
 	l.mu.Unlock()
-	if confirms && !r.n.c.Roster.HasHeard(r.to) { // the peer takes packets, but may never send one
-		r.n.meet(r.to, wire.LinkHead{})
+	if e.RefusesProbe && e.Way == delivery.Unknown && !l.getsHeartbeats() { // no response will tell of the peer's restart, so treat it as a release without stamps
+		r.n.Hear(r.to, nil, wire.LinkHead{})
 	}
 	switch {
 	case confirms:

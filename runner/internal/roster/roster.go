@@ -45,7 +45,6 @@ type Accusation struct {
 
 // contact is what a process remembers of the last packets of a peer.
 type contact struct {
-	isHeard  bool      // a packet or a response of the peer has arrived
 	isOld    bool      // the peer runs a release without stamps
 	hasMet   bool      // it has accepted the stamp of this process
 	disputed time.Time // when the two last disagreed; zero if they have agreed since
@@ -106,13 +105,6 @@ func (r *Roster) RunOf(peer model.ID) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.stamps[peer-1].Run
-}
-
-// HasHeard reports whether Hear was called for a peer.
-func (r *Roster) HasHeard(peer model.ID) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.contacts[peer-1].isHeard
 }
 
 // IsOld reports whether a peer runs a release without stamps.
@@ -177,7 +169,7 @@ func (r *Roster) Hear(peer model.ID, text []byte) (d continuity.Decision, isNews
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	contact := &r.contacts[peer-1]
-	contact.isHeard, contact.isOld = true, packet.HasFailed
+	contact.isOld = packet.HasFailed
 	if contact.isOld {
 		return continuity.Decision{Delivers: true, IsAgreed: true}, false
 	}
