@@ -305,19 +305,30 @@ func (h *Host) assemble(ctx context.Context) ([]string, error) {
 // reserve asks as many processes as the search needs to work for no other host. It returns the IDs of
 // the processes that have agreed. A reservation expires unless it is repeated.
 func (h *Host) reserve(ready []visitor) (agreed []string) {
+	wanted, agreed := choose(ready, h.link.id, max(0, h.members-1))
+	for _, id := range wanted {
+		_ = h.send(id, order{Reserves: true, IsParent: h.start != nil}) // assemble repeats it
+	}
+	return agreed
+}
+
+// choose returns the processes that a host asks for, up to a number, and which of them it already has.
+func choose(ready []visitor, host string, needed int) (wanted, agreed []string) {
 	var free []string
+	hasRival := false
 	for _, v := range ready {
 		switch v.Host {
-		case h.link.id:
+		case host:
 			agreed = append(agreed, v.ID)
 		case "":
 			free = append(free, v.ID)
+		default:
+			hasRival = hasRival || v.Host < host
 		}
 	}
-	needed := max(0, h.members-1)
-	wanted := slices.Concat(agreed, free)
-	for _, id := range wanted[:min(len(wanted), needed)] {
-		_ = h.send(id, order{Reserves: true, IsParent: h.start != nil}) // assemble repeats it
+	wanted = slices.Concat(agreed, free)
+	if hasRival && len(wanted) < needed { // two hosts could wait for each other's processes, so the higher ID gives way
+		return nil, nil
 	}
-	return agreed[:min(len(agreed), needed)]
+	return wanted[:min(len(wanted), needed)], agreed[:min(len(agreed), needed)]
 }

@@ -105,3 +105,15 @@ func TestFailureOfOneHostSparesAnother(t *testing.T) {
 		}
 	}
 }
+
+func TestOneOfTwoWaitingHostsGivesWay(t *testing.T) {
+	ready := []visitor{{hello: hello{ID: "x", Host: "a"}}, {hello: hello{ID: "y", Host: "b"}}}
+	ofFirst, _ := choose(ready, "a", 2)
+	ofSecond, _ := choose(ready, "b", 2)
+	if len(ofFirst) != 1 || len(ofSecond) != 0 {
+		t.Errorf("the hosts ask for %q and %q", ofFirst, ofSecond)
+	}
+	if _, agreed := choose(ready, "b", 1); len(agreed) != 1 {
+		t.Error("a host gives way although it has enough processes")
+	}
+}
