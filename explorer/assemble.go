@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/sys/deadline"
@@ -60,6 +61,9 @@ func (r *reporter) assemble() (*Report, error) {
 	r.ShareEvidence()
 	r.counts = verdict.CountsOf(r.Search)
 	report := &Report{Schema: Schema, Setting: trace.SettingOf(r.Sys.Model), Search: r.opts.Search.String(), Notes: []string{}, Bounds: []Bound{}}
+	for _, name := range smaller.EditedParams(r.Sys.Model, r.Sys.Model.Original()) {
+		delete(report.Params, name)
+	}
 	if r.opts.Cover { // before paths and diagrams add transitions to the tables
 		report.Coverage = r.coverage()
 	}

@@ -254,6 +254,7 @@ func explore(s *search.Search, o Options, mode mode) (r *Report, err error) {
 		s.Notes = append(s.Notes, "the search was breadth first instead, because it does not stop at a violation")
 	}
 	rep := &reporter{retracer: retracer{Search: s, opts: o}, mode: mode, agents: call.SaveAgents(s.Sys.Model)}
+	defer rep.agents.Close()
 	s.Progress = rep.progress()
 	r, err = rep.searchOnAsEffort()
 	if r == nil && err == nil {

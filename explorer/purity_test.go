@@ -17,6 +17,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/rolling"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -123,6 +124,13 @@ func TestAVoteInTheValueOfAnAgentIsNoticed(t *testing.T) {
 				return first == id
 			})
 		},
+		"beside a channel": func() model.Node {
+			type memory struct {
+				votedFor model.ID
+				done     chan bool
+			}
+			return voterWith(&memory{done: make(chan bool)}, func(m **memory, id model.ID) bool { return grantOnce(&(*m).votedFor, id) })
+		},
 		"beside a logger": func() model.Node {
 			type memory struct {
 				votedFor model.ID
@@ -134,6 +142,60 @@ func TestAVoteInTheValueOfAnAgentIsNoticed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			wantImpurity(t, func() model.System { return electionWith(voter()) }, "the search has changed memory in the value")
 		})
+	}
+}
+
+// lateNominee asks for the vote after many steps.
+type lateNominee struct{ steps int }
+
+type campaign struct {
+	Steps  int
+	HasWon bool
+}
+
+func (lateNominee) Fresh(model.ID, []model.ID, int) (campaign, ballots) { return campaign{}, nil }
+
+func (lateNominee) Receive(c campaign, _ model.Message[int]) (campaign, ballots) {
+	return campaign{c.Steps, true}, nil
+}
+
+func (n lateNominee) Actions() []model.Action[campaign, int] {
+	return []model.Action[campaign, int]{{Name: "prepare", Do: func(c campaign) (_ campaign, sent ballots, _ bool) {
+		c.Steps++
+		if c.Steps == n.steps {
+			sent = model.Send(1, 0)
+		}
+		return c, sent, c.Steps <= n.steps
+	}}}
+}
+
+// Nearly all calls are those of the nominees, and the first search of an effort ends before they ask.
+func TestALateVoteIsNoticed(t *testing.T) {
+	longtest.Require(t)
+	for effort, steps := range [][]int{{1, 5000}, {200, 200, 200}} {
+		sys := electionWith(voterWith(0, grantOnce))
+		sys.Agents = sys.Agents[:1]
+		for _, n := range steps {
+			sys.Agents = append(sys.Agents, model.Of(lateNominee{n}))
+		}
+		sys.Properties[0] = model.EachPair("one winner", func(_ model.ID, a campaign, _ model.ID, b campaign) error { return errorIf(a.HasWon && b.HasWon) })
+		if _, err := explorer.Explore(t.Context(), sys, explorer.Options{Effort: effort}); err == nil || !strings.Contains(err.Error(), "is not pure") {
+			t.Errorf("with the steps %v, the error is %v", steps, err)
+		}
+	}
+}
+
+func TestAReportLeavesOutAParameterThatWasSetLater(t *testing.T) {
+	a := model.Algorithm{Name: "a", Params: []model.Param{{Name: "n", Max: 9}, {Name: "m", Max: 9}}, Make: func(model.Config) model.System {
+		return model.System{Agents: []model.Node{model.Of(highest{})}}
+	}}
+	sys, err := a.System(model.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sys.Params["n"] = 5
+	if r := explore(t, sys, explorer.Options{}); !maps.Equal(r.Params, map[string]int{"m": 0}) {
+		t.Errorf("the parameters are %v", r.Params)
 	}
 }
 
@@ -169,6 +231,12 @@ func correctVoters(t *testing.T) map[string]model.Node {
 		all  *[4]int
 		view []int
 	}
+	var outerLock sync.Mutex
+	type hooked struct {
+		sync.Mutex
+		hook func(model.ID)
+	}
+	hookedCalls := map[model.ID]int{}
 	all := new([4]int)
 	lazy := &voterOf[map[model.ID]bool]{}
 	fill := sync.OnceFunc(func() { lazy.memory = map[model.ID]bool{2: true} })
@@ -186,6 +254,25 @@ func correctVoters(t *testing.T) map[string]model.Node {
 			defer (*c).Unlock()
 			(*c).answers[id] = id == 2
 			return (*c).answers[id]
+		}),
+		"a cache with a lock elsewhere": voterWith(map[int]bool{}, func(seen *map[int]bool, id model.ID) bool {
+			outerLock.Lock()
+			defer outerLock.Unlock()
+			(*seen)[len(*seen)] = true
+			return id == 2
+		}),
+		"a hook under a lock": voterWith(&hooked{hook: func(id model.ID) { hookedCalls[id]++ }}, func(h **hooked, id model.ID) bool {
+			(*h).Lock()
+			defer (*h).Unlock()
+			(*h).hook(id)
+			return id == 2
+		}),
+		"alone: a log in a builder": voterWith(&strings.Builder{}, func(log **strings.Builder, id model.ID) bool {
+			if id == 3 {
+				(*log).Reset()
+			}
+			(*log).WriteString("request")
+			return id == 2
 		}),
 		"a logger": voterWith(log.New(&bytes.Buffer{}, "", 0), func(l **log.Logger, id model.ID) bool {
 			(*l).Print(id)
@@ -213,7 +300,7 @@ func correctVoters(t *testing.T) map[string]model.Node {
 }
 
 // Unless they are to run alone, several searches share each agent, as parallel cases can.
-func TestWritesThatChangeNoResultAreAccepted(t *testing.T) {
+func TestConcurrentWritesThatChangeNoResultAreAccepted(t *testing.T) {
 	for name, voter := range correctVoters(t) {
 		count := 4
 		if strings.HasPrefix(name, "alone") {

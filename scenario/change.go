@@ -15,7 +15,7 @@ import (
 )
 
 // This file has what a Case.Change needs: a system that no other case shares, a comparison, and a report
-// that does not believe the parameters which a Change has set.
+// without the parameters that a Change has set.
 
 const unchangedNote = "Change has changed nothing that caulk can compare: if it calls a method that returns a copy, " +
 	"assign the result, as in *sys = sys.WithFaults()"
@@ -81,8 +81,7 @@ func isSameExceptParams(a, b model.System) bool {
 	return isSameSystem(a, b)
 }
 
-// edits describes the parameters that were set after a system was made. No search has used their values,
-// unless the test has also replaced the agents to match them, which caulk cannot know.
+// edits describes the smaller.EditedParams of a case.
 type edits struct {
 	names      []string // sorted
 	isSameCode bool
@@ -91,16 +90,10 @@ type edits struct {
 // editedParams compares a system with the system that an Algorithm has made, or else with the given system.
 func editedParams(given, sys model.System) edits {
 	made := cmp.Or(sys.Original(), &given)
-	e := edits{isSameCode: slices.EqualFunc(made.Agents, sys.Agents, call.IsCopy)}
-	for _, name := range slices.Sorted(maps.Keys(sys.Params)) {
-		if value, isKnown := made.Params[name]; !isKnown || value != sys.Params[name] {
-			e.names = append(e.names, name)
-		}
-	}
-	return e
+	return edits{smaller.EditedParams(&sys, made), slices.EqualFunc(made.Agents, sys.Agents, call.IsCopy)}
 }
 
-// removeFrom leaves the parameters out of a report.
+// removeFrom leaves the parameters out of a report. Explore does so only if an Algorithm has made the system.
 func (e edits) removeFrom(r *explorer.Report) {
 	if len(e.names) == 0 {
 		return

@@ -43,7 +43,7 @@ func (c Case) made() (_ Case, notes []string, _ error) {
 	c.edited = editedParams(given, c.System)
 	if c.Algorithm != nil && len(c.edited.names) > 0 && isSameExceptParams(given, c.System) {
 		name := c.edited.names[0]
-		return c, nil, fmt.Errorf("the Change of the case sets only Params, which reports print, but which no agent reads: set Config.Params to map[string]int{%q: %d}",
+		return c, nil, fmt.Errorf("the Change of the case sets only Params, which no agent reads: to give a parameter to the Algorithm, set Config.Params to map[string]int{%q: %d}",
 			name, c.System.Params[name])
 	}
 	return c, notes, nil

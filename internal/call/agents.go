@@ -17,14 +17,13 @@ type Agents struct {
 	saved *snapshot.Snapshot
 }
 
-// SaveAgents returns the present values of a system's agents, or nil if they cannot be read.
+// SaveAgents returns the present values of a system's agents. Call Close when their searches are over.
 func SaveAgents(sys *model.System) *Agents {
-	saved := snapshot.Take(valuesOf(sys.Agents), reflect.TypeFor[*choice.Script]())
-	if saved == nil {
-		return nil
-	}
-	return &Agents{slices.Clone(sys.Agents), saved}
+	return &Agents{slices.Clone(sys.Agents), snapshot.Take(valuesOf(sys.Agents), reflect.TypeFor[*choice.Script]())}
 }
+
+// Close lets other searches read the values.
+func (a *Agents) Close() { a.saved.Close() }
 
 // valuesOf leaves out libraries and services, whose adapters keep what they have learned.
 func valuesOf(nodes []model.Node) (values []any) {
@@ -45,10 +44,14 @@ func (a *Agents) Cost() int {
 	return a.saved.Size + costOfNode*len(a.nodes)
 }
 
-// Changes is snapshot.Snapshot.Changes for the agents of a Caller. It is nil if a is nil, or has
-// other agents.
+// AreOf reports whether a system has these agents. It is false if a is nil.
+func (a *Agents) AreOf(sys *model.System) bool {
+	return a != nil && slices.EqualFunc(a.nodes, sys.Agents, IsCopy)
+}
+
+// Changes is snapshot.Snapshot.Changes for the agents of a Caller. It is nil if these are other agents.
 func (a *Agents) Changes(c *Caller) (fields []string) {
-	if a == nil || !slices.EqualFunc(a.nodes, c.sys.Agents, IsCopy) {
+	if !a.AreOf(c.sys) {
 		return nil
 	}
 	return a.saved.Changes(valuesOf(c.nodes))
@@ -65,14 +68,23 @@ func (c *Caller) Repeater() Repeater {
 	return Repeater{fork}
 }
 
-// Repeater is Caller.Repeater for new copies of the agents as they were. Like the agents of a search,
-// these have begun at each start, where a handler may note its own ID.
-func (a *Agents) Repeater(c *Caller) (Repeater, error) {
+// WithCopies runs f within Caller.Watched, with a function that returns a Repeater for new copies of
+// the agents as they were. Like the agents of a search, the copies have begun at each start, where a
+// handler may note its own ID.
+func (a *Agents) WithCopies(c *Caller, f func(newCopies func() (Repeater, error)) error) (err error) {
+	a.saved.Use(func(values func() []any) {
+		err = c.Watched(func() error {
+			return f(func() (Repeater, error) { return a.repeater(c, values()) })
+		})
+	})
+	return err
+}
+
+func (a *Agents) repeater(c *Caller, values []any) (Repeater, error) {
 	r := c.Repeater()
 	copied := *c.sys
-	values := a.saved.Objects()
 	if values == nil {
-		return r, errors.New("another goroutine uses the agents")
+		return r, errors.New("the agents cannot be copied")
 	}
 	next := func() any {
 		value := values[0]

@@ -57,7 +57,7 @@ func (b *base) resume() (s *space, err error) {
 	}
 	isFormer := search.Gather(b.Peers, r.Former)[0]
 	hasFirstLayout := isFormer && h.Engine != 0
-	canLackNotices := len(h.Listeners) > 0 && h.Revision < 2 && canDialInVain(b.Sys.Model) // v0.1.8 told a new process of no peer
+	canLackNotices := len(h.Listeners) > 0 && h.Revision < 2 && canStartWithoutPeer(b.Sys.Model) // v0.1.8 told a new process of no peer
 	if hasFirstLayout || canLackNotices {
 		r.Close()
 		return nil, ErrOutdated
@@ -78,8 +78,8 @@ func (b *base) resume() (s *space, err error) {
 	return s, cmp.Or(err, r.Close())
 }
 
-// canDialInVain reports whether an agent can get a new process while a peer is gone, or is cut off.
-func canDialInVain(sys *model.System) bool {
+// canStartWithoutPeer reports whether an agent can get a new process while a peer is gone, or is cut off.
+func canStartWithoutPeer(sys *model.System) bool {
 	allows := func(budgets ...model.Budget) bool {
 		return slices.ContainsFunc(model.Faults(), func(f model.Fault) bool { return slices.Contains(budgets, f.Budget) && f.Allowed(sys) })
 	}

@@ -184,7 +184,6 @@ func (t *Table) callActions(agent int, state uint32, omitted Needs) ([]Transitio
 	}
 	s := &t.Agents[agent].States[state] // computed again, because the slice can have moved
 	s.Own, s.OwnKnown, s.Omitted = own, true, omitted
-	s.ownSince = uint32(t.Results)
 	t.record(agent, state, -1, own)
 	return own, nil
 }

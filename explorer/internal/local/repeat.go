@@ -1,7 +1,6 @@
 package local
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,12 +18,11 @@ import (
 // pastCall is a call whose result the table has.
 type pastCall struct {
 	Input
-	since int // the number of Results before it
 	moves []Transition
 }
 
 const (
-	// The sample has the first sampledCalls calls, and as many that are spread over the others.
+	// sampledCalls is the size of each of the three parts of a sample, for all agents together.
 	sampledCalls = 1 << 10
 
 	// costOfCopies limits the sum of call.Agents.Cost to about a tenth of a second.
@@ -38,106 +36,144 @@ const (
 // even in a closure. But a value that is written only once, such as a vote, gives the same results
 // from then on. So if the values of the agents have changed, copies of their old values get the calls, too.
 func (t *Table) RepeatCalls(ctx context.Context, before *call.Agents) error {
-	stride := t.Results/sampledCalls + 1
-	sample := t.pastCalls(func(since int) bool { return since < sampledCalls || since%stride == 0 })
-	slices.Reverse(sample)
+	sample := t.sampleOfCalls()
 	fields := before.Changes(t.Caller)
 	err := t.Caller.Watched(func() error {
 		agents := t.Caller.Repeater()
-		for _, c := range sample {
+		for _, c := range slices.Backward(sample) {
 			if ctx.Err() != nil {
 				return nil
 			}
-			if site, differs := t.repeat(agents, c); differs {
-				return impurity(site, fields)
+			if d := t.repeat(agents, c); d != nil {
+				return impurity(d.site, fields)
 			}
-		}
-		if fields == nil {
-			return nil
-		}
-		if site, differs := t.confirm(ctx, before, t.suspects(ctx, before, sample)); differs {
-			return impurity(site, fields)
 		}
 		return nil
 	})
+	if err == nil && fields != nil {
+		err = before.WithCopies(t.Caller, func(newCopies func() (call.Repeater, error)) error {
+			e := experiment{t, ctx, newCopies}
+			callsOfCopy := len(sample)*before.Cost()/costOfCopies + 1
+			if site, isConfirmed := e.confirm(sample, e.suspects(sample, callsOfCopy)); isConfirmed {
+				return impurity(site, fields)
+			}
+			return nil
+		})
+	}
 	if _, isImpure := errors.AsType[*call.ImpureError](err); isImpure {
 		return err
 	}
 	return nil // a call that does not return has no result to compare
 }
 
-// suspects returns the calls to which copies of the agents as they were give other results.
-func (t *Table) suspects(ctx context.Context, before *call.Agents, sample []pastCall) map[Input]call.Site {
+// OnlyCalls returns a table that serves only for RepeatCalls, and does not keep the memory of a search alive.
+func (t *Table) OnlyCalls() *Table {
+	return &Table{Model: t.Model, Caller: t.Caller.Fork(), Agents: t.Agents, Messages: t.Messages, Conditions: t.Conditions}
+}
+
+// experiment makes calls with copies of the agents as they were before the search.
+type experiment struct {
+	table     *Table
+	ctx       context.Context
+	newCopies func() (call.Repeater, error)
+}
+
+// suspects returns the calls to which new copies give other results than the search has got. It
+// returns none if a copy fails, because that copy does not work as its original does.
+func (e experiment) suspects(sample []pastCall, callsOfCopy int) map[Input]call.Site {
 	suspects := map[Input]call.Site{}
-	callsOfCopy := len(sample)*before.Cost()/costOfCopies + 1
 	for calls := range slices.Chunk(sample, callsOfCopy) {
-		copies, err := before.Repeater(t.Caller)
+		copies, err := e.newCopies()
 		if err != nil {
 			return nil
 		}
 		for _, c := range calls {
-			if ctx.Err() != nil {
+			d := e.table.repeat(copies, c)
+			if e.ctx.Err() != nil || (d != nil && d.hasFailed) {
 				return nil
 			}
-			if site, differs := t.repeat(copies, c); differs {
-				suspects[c.Input] = site
+			if d != nil {
+				suspects[c.Input] = d.site
 			}
 		}
 	}
 	return suspects
 }
 
-// confirm gives the calls of the search, in their order, to one more copy of the agents. It returns
-// the first suspect if the copy repeats all results of the search up to that call. Two equal copies
-// have then given different results, only because of their earlier calls. Otherwise the suspects can
-// come from copies that do not work as their originals do.
-func (t *Table) confirm(ctx context.Context, before *call.Agents, suspects map[Input]call.Site) (_ call.Site, isConfirmed bool) {
-	if len(suspects) == 0 {
+// confirm gives the other calls of the sample to one more copy, and then the first suspect. If that
+// copy repeats all results of the search, two equal copies have given different results to the
+// suspect, only because of their earlier calls.
+func (e experiment) confirm(sample []pastCall, suspects map[Input]call.Site) (_ call.Site, isConfirmed bool) {
+	isSuspect := func(c pastCall) bool {
+		_, is := suspects[c.Input]
+		return is
+	}
+	first := slices.IndexFunc(sample, isSuspect)
+	if first < 0 {
 		return call.Site{}, false
 	}
-	copies, err := before.Repeater(t.Caller)
+	copies, err := e.newCopies()
 	if err != nil {
 		return call.Site{}, false
 	}
-	for _, c := range t.pastCalls(func(int) bool { return true }) {
-		if _, differs := t.repeat(copies, c); differs || ctx.Err() != nil {
-			break
-		}
-		if site, isSuspect := suspects[c.Input]; isSuspect {
-			return site, true
+	for _, c := range append(slices.DeleteFunc(slices.Clone(sample), isSuspect), sample[first]) {
+		if e.ctx.Err() != nil || e.table.repeat(copies, c) != nil {
+			return call.Site{}, false
 		}
 	}
-	return call.Site{}, false
+	return suspects[sample[first].Input], true
 }
 
-// pastCalls returns some calls, in the order of the search. It leaves out libraries, whose calls are
+// sampleOfCalls returns calls of each agent, in the order of its states: its first calls, the first
+// call with each message, and calls that are spread over all. It leaves out libraries, whose calls are
 // slow, and calls in which user code has failed.
-func (t *Table) pastCalls(takes func(since int) bool) (calls []pastCall) {
-	add := func(in Input, since uint32, moves []Transition) {
-		if takes(int(since)) && !slices.ContainsFunc(moves, func(tr Transition) bool { return tr.Fails }) {
-			calls = append(calls, pastCall{in, int(since), moves})
-		}
-	}
+func (t *Table) sampleOfCalls() (sample []pastCall) {
+	share := max(8, sampledCalls/len(t.Agents))
 	for a := range t.Agents {
 		if !call.GetsCopies(t.Model.Agents[a]) {
 			continue
 		}
-		for n := range t.Agents[a].States {
-			s := &t.Agents[a].States[n]
-			if s.OwnKnown {
-				add(Input{int32(a), uint32(n), -1}, s.ownSince, s.Own)
+		total := 0
+		t.eachCall(a, func(pastCall) { total++ })
+		callStride, messageStride := total/share+1, len(t.Agents[a].Messages)/share+1
+		isMet := make([]bool, len(t.Agents[a].Messages))
+		count := 0
+		t.eachCall(a, func(c pastCall) {
+			isTaken := count < share || count%callStride == 0
+			count++
+			if c.Message >= 0 {
+				rank := t.Messages[c.Message].Rank
+				isTaken = isTaken || (!isMet[rank] && rank%messageStride == 0)
+				isMet[rank] = true
 			}
-			for i := range s.Receptions() {
-				add(Input{int32(a), uint32(n), int32(s.inbox.known[i])}, s.inbox.since[i], s.inbox.received[i])
+			if isTaken && !slices.ContainsFunc(c.moves, func(tr Transition) bool { return tr.Fails }) {
+				sample = append(sample, c)
 			}
-		}
+		})
 	}
-	slices.SortFunc(calls, func(a, b pastCall) int { return cmp.Compare(a.since, b.since) })
-	return calls
+	return sample
 }
 
-// repeat repeats a call. If the result differs from that in the table, it names the handler.
-func (t *Table) repeat(r call.Repeater, c pastCall) (_ call.Site, differs bool) {
+func (t *Table) eachCall(agent int, f func(pastCall)) {
+	for n := range t.Agents[agent].States {
+		s := &t.Agents[agent].States[n]
+		if s.OwnKnown {
+			f(pastCall{Input{int32(agent), uint32(n), -1}, s.Own})
+		}
+		s.Received(func(message uint32, moves []Transition) {
+			f(pastCall{Input{int32(agent), uint32(n), int32(message)}, moves})
+		})
+	}
+}
+
+// difference names a handler whose result is not that in the table.
+type difference struct {
+	site      call.Site
+	hasFailed bool // it has panicked, or its result is invalid
+}
+
+// repeat repeats a call, and returns nil if it has the same result.
+func (t *Table) repeat(r call.Repeater, c pastCall) *difference {
 	a, id := &t.Agents[c.Agent], model.ID(c.Agent+1)
 	state := &a.States[c.State]
 	kinds := a.messageKinds
@@ -149,19 +185,19 @@ func (t *Table) repeat(r call.Repeater, c pastCall) (_ call.Site, differs bool) 
 	for _, k := range kinds {
 		outcomes, err := r.Outcomes(k, id, state.Bytes, t.envelopeOf(c.Input), spent...)
 		if err != nil {
-			return t.siteOf(c.Input, k, call.ActionOf(err)), true
+			return &difference{t.siteOf(c.Input, k, call.ActionOf(err)), true}
 		}
 		for _, o := range outcomes {
 			if len(moves) == 0 || !t.isResult(id, o, moves[0]) {
-				return t.siteOf(c.Input, k, o.Move.Action), true
+				return &difference{site: t.siteOf(c.Input, k, o.Move.Action)}
 			}
 			moves = moves[1:]
 		}
 		if len(moves) > 0 && moves[0].Kind == k {
-			return t.siteOf(c.Input, k, moves[0].Action), true
+			return &difference{site: t.siteOf(c.Input, k, moves[0].Action)}
 		}
 	}
-	return call.Site{}, false
+	return nil
 }
 
 // isResult reports whether an outcome has the content of a transition. Addresses do not count,

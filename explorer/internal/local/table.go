@@ -100,8 +100,6 @@ type State struct {
 	Own     []Transition // the moves without a message; valid if OwnKnown
 	Omitted Needs        // unmet conditions whose moves were left out of Own, because a handler failed
 
-	ownSince uint32 // the number of Results before Own became known
-
 	OwnKnown               bool
 	Named, Halted, Crashed bool // see call.Traits
 	IsOld                  bool // it is of the older version of a rolling upgrade

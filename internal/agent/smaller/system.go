@@ -64,6 +64,21 @@ func Difference(sys, original *model.System) string {
 	return ""
 }
 
+// EditedParams returns the sorted names of the parameters that were set after a system was made. No
+// search uses their values, unless the agents were replaced to match them, which caulk cannot know.
+// made is the system as it was; if that is nil, so is the result.
+func EditedParams(sys, made *model.System) (names []string) {
+	if made == nil {
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(sys.Params)) {
+		if value, isKnown := made.Params[name]; !isKnown || value != sys.Params[name] {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // errNoCounterpart means that a fault or a start would have to move to another agent, which can have another duty.
 var errNoCounterpart = errors.New("the setting lacks an agent to which you have given a fault or a start")
 

@@ -11,39 +11,46 @@ import (
 // a collision can do no more harm than a sample that misses a call.
 type copier struct {
 	*Snapshot
+	purpose   purpose
+	originals map[unsafe.Pointer]reflect.Value // replace the objects at these addresses
+
+	// What the copies have got so far.
 	size   int
-	shares int // how often a copy has got a part of its original that a lock could guard
+	locks  int
+	shares int // parts of their originals that a lock can guard
 
-	roots  map[reference]bool
-	copied map[reference]copied
-	held   map[locker]bool
+	regions []region // sorted by their addresses
+	maps    map[unsafe.Pointer]reflect.Value
+	held    map[locker]bool
 }
 
-// reference identifies the memory to which a pointer, a map or a slice refers.
-type reference struct {
-	typ    reflect.Type
-	at     unsafe.Pointer
-	length int
+type purpose int
+
+const (
+	saving    purpose = iota // the originals before a search
+	comparing                // the originals after the search
+	restoring                // the saved copies, which nobody else can reach
+)
+
+func (s *Snapshot) newCopier(p purpose) *copier {
+	return &copier{Snapshot: s, purpose: p, maps: map[unsafe.Pointer]reflect.Value{}, held: map[locker]bool{}}
 }
 
-type copied struct {
-	value  reflect.Value
-	shares int
-}
-
-func (s *Snapshot) newCopier() *copier {
-	return &copier{Snapshot: s, roots: map[reference]bool{}, copied: map[reference]copied{}, held: map[locker]bool{}}
-}
-
-func referenceOf(v reflect.Value) reference {
-	r := reference{typ: v.Type(), at: v.UnsafePointer()}
-	if v.Kind() == reflect.Slice {
-		r.length = v.Len()
+// copyAll returns copies of some objects, and the digests of their content. Both are nil if it fails.
+func (c *copier) copyAll(objects []any) (copies []any, digests []uint64) {
+	defer func() {
+		if recover() != nil { // the copier gives up, or package reflect refuses the memory of C
+			copies, digests = nil, nil
+		}
+	}()
+	for _, object := range objects {
+		from := addressable(reflect.ValueOf(object))
+		to := reflect.New(from.Type()).Elem()
+		digests = append(digests, c.fill(to, from))
+		copies = append(copies, to.Interface())
 	}
-	return r
+	return copies, digests
 }
-
-func (c *copier) digest(v reflect.Value) uint64 { return c.fill(reflect.New(v.Type()).Elem(), v) }
 
 func (c *copier) combine(a, b uint64) uint64 { return maphash.Comparable(c.seed, [2]uint64{a, b}) }
 
@@ -59,6 +66,7 @@ func (c *copier) fill(to, from reflect.Value) (digest uint64) {
 	c.count(1)
 	switch k := c.kindOf(from.Type()); {
 	case k&isLock != 0:
+		c.locks++
 		return 0
 	case k&isFlat != 0:
 		return c.fillBytes(to.Addr().UnsafePointer(), from.Addr().UnsafePointer(), int(from.Type().Size()))
@@ -117,7 +125,7 @@ func (c *copier) fillStruct(to, from reflect.Value) (digest uint64) {
 		return c.fillConcurrent(to, from)
 	}
 	for _, l := range c.locksIn(from) {
-		if c.held[l] {
+		if c.held[l] || c.purpose == restoring {
 			continue
 		}
 		if !l.TryLock() { // to wait could be a deadlock
@@ -150,73 +158,6 @@ func (c *copier) fillConcurrent(to, from reflect.Value) (digest uint64) {
 		to.Addr().MethodByName("Store").Call([]reflect.Value{value})
 	}
 	return digest
-}
-
-// fillReference copies a pointer, a map or a slice, with its target.
-func (c *copier) fillReference(to, from reflect.Value) (digest uint64) {
-	if from.IsNil() {
-		return 0
-	}
-	r := referenceOf(from)
-	if earlier, isKnown := c.copied[r]; isKnown {
-		to.Set(earlier.value)
-		c.shares += earlier.shares
-		return 1
-	}
-	switch from.Kind() {
-	case reflect.Pointer:
-		return c.fillPointer(to, from)
-	case reflect.Map:
-		to.Set(reflect.MakeMapWithSize(from.Type(), from.Len()))
-	default:
-		c.count(from.Cap() * int(from.Type().Elem().Size()) / 64)
-		to.Set(reflect.MakeSlice(from.Type(), from.Len(), from.Cap()))
-	}
-	before := c.shares
-	c.copied[r] = copied{value: addressable(to)}
-	if from.Kind() == reflect.Map {
-		digest = c.fillEntries(to, from)
-	} else {
-		digest = c.fillElements(to, from)
-	}
-	c.copied[r] = copied{addressable(to), min(1, c.shares-before)}
-	return c.combine(digest, uint64(from.Len()))
-}
-
-func (c *copier) fillEntries(to, from reflect.Value) (digest uint64) {
-	for key, value := range from.Seq2() {
-		copied := reflect.New(value.Type()).Elem()
-		digest += c.combine(maphash.Comparable(c.seed, key.Interface()), c.fill(copied, addressable(value)))
-		to.SetMapIndex(key, copied)
-	}
-	return digest
-}
-
-func (c *copier) fillPointer(to, from reflect.Value) (digest uint64) {
-	r, target := referenceOf(from), from.Type().Elem()
-	k, isRoot := c.kindOf(target), c.roots[r]
-	to.Set(from)
-	switch {
-	case isRoot:
-	case k&isLock != 0 || c.isConstant(from.Type()):
-		return 1
-	case k&isAttached != 0 || c.shared[r]:
-		c.shares++
-		return 1
-	}
-	before := c.shares
-	pointer := reflect.New(target).Convert(from.Type())
-	c.copied[r] = copied{value: pointer}
-	digest = c.fill(pointer.Elem(), from.Elem())
-	shares := min(1, c.shares-before)
-	if shares > 0 && k&hasLock != 0 && !isRoot {
-		c.shared[r] = true
-		delete(c.copied, r)
-		return 1
-	}
-	c.copied[r] = copied{pointer, shares}
-	to.Set(pointer)
-	return c.combine(digest, 1)
 }
 
 // addressable returns a shallow copy of v whose address can be taken.

@@ -13,7 +13,6 @@ const (
 	isFlat       kind = 1 << iota // only booleans and numbers
 	isLock                        // a type of package sync without content, whose copy is its zero value
 	isConcurrent                  // a sync.Map, or a type of package atomic
-	hasLock                       // a part of it is a lock
 	isAttached                    // a part of it is a channel or a raw pointer
 )
 
@@ -33,7 +32,7 @@ func (s *Snapshot) classify(t reflect.Type) kind {
 	case reflect.Pointer, reflect.Map, reflect.Slice, reflect.Interface, reflect.Func, reflect.String:
 		return 0
 	case reflect.Array:
-		return s.kindOf(t.Elem()) & (isFlat | hasLock | isAttached)
+		return s.kindOf(t.Elem()) & (isFlat | isAttached)
 	case reflect.Struct:
 		return s.classifyStruct(t)
 	}
@@ -46,12 +45,12 @@ func (s *Snapshot) classifyStruct(t reflect.Type) kind {
 	case t == reflect.TypeFor[sync.Map](), t.PkgPath() == "sync/atomic" && canLoad:
 		return isConcurrent
 	case t.PkgPath() == "sync" && t != reflect.TypeFor[sync.Once]():
-		return isLock | hasLock
+		return isLock
 	}
 	k := isFlat
 	for f := range t.Fields() {
 		ofField := s.kindOf(f.Type)
-		k |= ofField & (hasLock | isAttached)
+		k |= ofField & isAttached
 		if ofField&isFlat == 0 {
 			k &^= isFlat
 		}
@@ -64,28 +63,22 @@ func (s *Snapshot) isConstant(pointer reflect.Type) bool {
 	return pointer == s.opaque || pointer == reflect.TypeFor[*time.Location]() || pointer.Implements(reflect.TypeFor[error]())
 }
 
+// isForeign reports whether a goroutine or the system can depend on the values of a type.
+func (s *Snapshot) isForeign(t reflect.Type) bool {
+	return s.kindOf(t)&isAttached != 0 && !s.packages[t.PkgPath()]
+}
+
 // locker is a *sync.Mutex or a *sync.RWMutex.
 type locker interface {
 	TryLock() bool
 	Unlock()
 }
 
-// locksIn returns the locks that an addressable struct contains, and the locks to which its fields point.
+// locksIn returns the locks among the fields of an addressable struct. A goroutine that is no search,
+// such as one of a logger, can be using the other fields.
 func (s *Snapshot) locksIn(v reflect.Value) (locks []locker) {
 	for i := range v.NumField() {
-		f := fieldOf(v, i)
-		k := s.kindOf(f.Type())
-		pointsToLock := f.Kind() == reflect.Pointer && s.kindOf(f.Type().Elem())&isLock != 0
-		switch {
-		case k&isLock != 0:
-			f = f.Addr()
-		case f.Kind() == reflect.Struct && k&isConcurrent == 0:
-			locks = append(locks, s.locksIn(f)...)
-			continue
-		case !pointsToLock && f.Type() != reflect.TypeFor[sync.Locker]():
-			continue
-		}
-		if l, isLocker := f.Interface().(locker); isLocker && !f.IsNil() {
+		if l, isLocker := fieldOf(v, i).Addr().Interface().(locker); isLocker && s.kindOf(v.Field(i).Type())&isLock != 0 {
 			locks = append(locks, l)
 		}
 	}

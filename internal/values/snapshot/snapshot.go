@@ -1,21 +1,22 @@
 // Package snapshot keeps the content that some Go objects have at one moment, and makes copies of it
-// later. It is for the values of agents, which can contain anything, and which other goroutines can
-// be using.
+// later. It is for the values of agents, which can contain anything, and which parallel searches can
+// share.
 //
 // A copy shares with its original whatever cannot be copied safely:
 //
-//   - functions, channels, errors, the keys of maps, and the locks to which pointers refer;
-//   - an object with a channel or a raw pointer, because a goroutine or the system can depend on it;
-//   - an object with a lock of its own, unless all that it refers to is copied. A copy of the lock
-//     would not guard the shared part.
+//   - functions, channels, errors and the keys of maps;
+//   - an object of another package with a channel or a raw pointer, because a goroutine or the system
+//     can depend on it;
+//   - an object that was already in use by another snapshot: see claims.go.
 //
-// The last two rules do not apply to the objects that are given to Take. A copy can behave unlike its
-// original, for example if a closure refers to the original. So its behaviour proves nothing by itself.
+// A copy can behave unlike its original, for example if a closure refers to the original. So its
+// behaviour proves nothing by itself.
 package snapshot
 
 import (
 	"hash/maphash"
 	"reflect"
+	"unsafe"
 )
 
 // mostValues limits the time that a snapshot takes to about a tenth of a second.
@@ -26,40 +27,64 @@ type Snapshot struct {
 	// Size is about the number of values that a copy contains.
 	Size int
 
-	saved   []any
+	saved   []any    // nil if the objects could not be copied
 	digests []uint64 // of the saved objects
+	guards  bool     // the copy has a lock, and shares something that this lock can guard
 
-	seed   maphash.Seed
-	opaque reflect.Type
-	kinds  map[reflect.Type]kind
-	shared map[reference]bool
+	// lockedParts has the original of each saved part that contains a lock, by the address of the part.
+	lockedParts map[unsafe.Pointer]reflect.Value
+
+	claimed   []unsafe.Pointer
+	shared    map[unsafe.Pointer]bool // another snapshot has claimed them earlier
+	contested map[unsafe.Pointer]bool // another snapshot has claimed them later; the mutex of the claims guards it
+
+	seed     maphash.Seed
+	opaque   reflect.Type
+	packages map[string]bool // of the objects' types
+	kinds    map[reflect.Type]kind
 }
 
-// Take returns a snapshot of some objects. Pointers of the type opaque are never followed. It reads
-// each struct while it holds the locks among the fields of that struct. The result is nil if one of
-// these locks is taken, or if the objects are very large.
+// Take returns a snapshot of some objects, which the caller is about to use. It must call Close
+// afterwards. Pointers of the type opaque are never followed.
+//
+// The snapshot is empty if the objects are very large, if their parts overlap in a way that it cannot
+// copy, or if a lock among their fields is taken. An empty snapshot has no changes.
 func Take(objects []any, opaque reflect.Type) *Snapshot {
-	s := &Snapshot{seed: maphash.MakeSeed(), opaque: opaque, kinds: map[reflect.Type]kind{}, shared: map[reference]bool{}}
-	var ok bool
-	s.saved, s.digests, ok = s.copy(objects)
-	if !ok {
-		return nil
+	s := &Snapshot{
+		lockedParts: map[unsafe.Pointer]reflect.Value{}, shared: map[unsafe.Pointer]bool{}, contested: map[unsafe.Pointer]bool{},
+		seed: maphash.MakeSeed(), opaque: opaque, packages: map[string]bool{}, kinds: map[reflect.Type]kind{},
 	}
+	for _, object := range objects {
+		t := reflect.TypeOf(object)
+		if t.Kind() == reflect.Pointer {
+			t = t.Elem()
+		}
+		s.packages[t.PkgPath()] = true
+	}
+	claims.Lock()
+	defer claims.Unlock()
+	c := s.newCopier(saving)
+	s.saved, s.digests = c.copyAll(objects)
+	s.Size, s.guards = c.size, c.locks > 0 && c.shares > 0
 	return s
 }
 
-// Objects returns new copies of the objects as they were, or nil if that fails. What several objects
-// had in common, their copies have in common.
-func (s *Snapshot) Objects() []any {
-	copies, _, _ := s.copy(s.saved)
-	return copies
-}
-
-// Changes compares later objects with the snapshot, each with the object at its index. It names
-// what differs in the first object that has changed: the fields of a struct, or else "". The result
-// is nil if nothing has changed, or if the objects cannot be read.
+// Changes compares later objects with the snapshot, each with the object at its index. It names what
+// differs in the first object that has changed: the fields of a struct, or else "". It also returns ""
+// if it cannot read the objects any more, and nil if nothing has changed.
 func (s *Snapshot) Changes(objects []any) (fields []string) {
-	copies, digests, _ := s.copy(objects)
+	if s.saved == nil {
+		return nil
+	}
+	claims.Lock()
+	defer claims.Unlock()
+	if len(s.contested) > 0 {
+		return []string{""}
+	}
+	copies, digests := s.newCopier(comparing).copyAll(objects)
+	if copies == nil {
+		return []string{""}
+	}
 	for i, digest := range digests {
 		if digest != s.digests[i] {
 			return s.differingFields(s.saved[i], copies[i])
@@ -72,12 +97,13 @@ func (s *Snapshot) Changes(objects []any) (fields []string) {
 func (s *Snapshot) differingFields(before, after any) (fields []string) {
 	a := reflect.Indirect(addressable(reflect.ValueOf(before)))
 	b := reflect.Indirect(addressable(reflect.ValueOf(after)))
-	if a.Kind() != reflect.Struct || !b.IsValid() || a.Type() != b.Type() {
-		return []string{""}
-	}
-	for i := range a.NumField() {
-		if s.newCopier().digest(fieldOf(a, i)) != s.newCopier().digest(fieldOf(b, i)) {
-			fields = append(fields, a.Type().Field(i).Name)
+	if a.Kind() == reflect.Struct && b.IsValid() && a.Type() == b.Type() {
+		for i := range a.NumField() {
+			_, ofA := s.newCopier(comparing).copyAll([]any{fieldOf(a, i).Addr().Interface()})
+			_, ofB := s.newCopier(comparing).copyAll([]any{fieldOf(b, i).Addr().Interface()})
+			if ofA != nil && ofB != nil && ofA[0] != ofB[0] {
+				fields = append(fields, a.Type().Field(i).Name)
+			}
 		}
 	}
 	if fields == nil {
@@ -86,25 +112,33 @@ func (s *Snapshot) differingFields(before, after any) (fields []string) {
 	return fields
 }
 
-// copy returns copies of some objects, and the digests of their content.
-func (s *Snapshot) copy(objects []any) (copies []any, digests []uint64, ok bool) {
-	c := s.newCopier()
-	defer func() {
-		if recover() != nil { // the copier gives up, or package reflect refuses the memory of C
-			copies, digests, ok = nil, nil, false
-		}
-	}()
-	for _, object := range objects {
-		if v := reflect.ValueOf(object); v.Kind() == reflect.Pointer {
-			c.roots[referenceOf(v)] = true
+// Use calls f with a function that returns new copies of the objects as they were, or nil if that
+// fails. What several objects had in common, their copies have in common. The copies are valid until
+// f returns, and f must not take a snapshot.
+func (s *Snapshot) Use(f func(objects func() []any)) {
+	claims.Lock()
+	originals := s.originalsInUse()
+	if s.guards { // nobody may begin to rely on the original of a lock
+		defer claims.Unlock()
+	} else {
+		claims.Unlock()
+	}
+	f(func() []any {
+		c := s.newCopier(restoring)
+		c.originals = originals
+		copies, _ := c.copyAll(s.saved)
+		return copies
+	})
+}
+
+// originalsInUse returns the lockedParts that another search can be using. A copy of their locks
+// would not keep that search away from what the copy shares.
+func (s *Snapshot) originalsInUse() map[unsafe.Pointer]reflect.Value {
+	originals := map[unsafe.Pointer]reflect.Value{}
+	for part, original := range s.lockedParts { //tidy:unordered it fills a map
+		if s.guards && s.contested[original.UnsafePointer()] {
+			originals[part] = original
 		}
 	}
-	for _, object := range objects {
-		from := addressable(reflect.ValueOf(object))
-		to := reflect.New(from.Type()).Elem()
-		digests = append(digests, c.fill(to, from))
-		copies = append(copies, to.Interface())
-	}
-	s.Size = c.size
-	return copies, digests, true
+	return originals
 }

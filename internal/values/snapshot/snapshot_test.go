@@ -1,6 +1,7 @@
 package snapshot_test
 
 import (
+	"container/list"
 	"io"
 	"slices"
 	"sync"
@@ -28,7 +29,8 @@ type agent struct {
 	any     any
 	latest  atomic.Pointer[link]
 	guarded *guarded
-	waiter  *struct{ done chan int }
+	test    *testing.T
+	list    *list.List
 	err     error
 	lock    *sync.Mutex
 }
@@ -36,9 +38,21 @@ type agent struct {
 func newAgent() *agent {
 	a := &agent{ring: &link{}, lists: map[string][]int{"a": {1}}, any: &link{}, guarded: &guarded{values: map[string]int{}}, err: io.EOF, lock: &sync.Mutex{}}
 	a.ring.next = a.ring
-	a.waiter = &struct{ done chan int }{}
+	a.test, a.list = &testing.T{}, list.New()
+	a.list.PushBack(1)
 	a.latest.Store(&link{})
 	return a
+}
+
+func take(t *testing.T, objects ...any) *snapshot.Snapshot {
+	s := snapshot.Take(objects, nil)
+	t.Cleanup(s.Close)
+	return s
+}
+
+func copiesOf(s *snapshot.Snapshot) (copies []any) {
+	s.Use(func(objects func() []any) { copies = objects() })
+	return copies
 }
 
 func TestChangesAreNamedAndUndone(t *testing.T) {
@@ -51,11 +65,11 @@ func TestChangesAreNamedAndUndone(t *testing.T) {
 		"guarded": func(a *agent) { a.guarded.values["a"]++ },
 	} {
 		a := newAgent()
-		s := snapshot.Take([]any{a}, nil)
+		s := take(t, a)
 		if got := s.Changes([]any{a}); got != nil {
 			t.Errorf("before the change of %s, %q have changed", field, got)
 		}
-		copies := s.Objects()
+		copies := copiesOf(s)
 		change(a)
 		change(copies[0].(*agent))
 		for _, changed := range [][]any{{a}, copies} {
@@ -63,7 +77,7 @@ func TestChangesAreNamedAndUndone(t *testing.T) {
 				t.Errorf("after the change of %s, %q have changed", field, got)
 			}
 		}
-		if got := s.Changes(s.Objects()); got != nil {
+		if got := s.Changes(copiesOf(s)); got != nil {
 			t.Errorf("after the change of %s, a new copy differs in %q", field, got)
 		}
 	}
@@ -71,19 +85,17 @@ func TestChangesAreNamedAndUndone(t *testing.T) {
 
 func TestWhatACopyShares(t *testing.T) {
 	a, b := newAgent(), newAgent()
-	a.guarded.notify = func() {}
 	b.ring = a.ring
-	copies := snapshot.Take([]any{a, b}, nil).Objects()
+	copies := copiesOf(take(t, a, b))
 	ofA, ofB := copies[0].(*agent), copies[1].(*agent)
+	ofA.list.Remove(ofA.list.Back())
 	for what, isRight := range map[string]bool{
-		"a cycle stays one":                        ofA.ring.next == ofA.ring && ofA.ring != a.ring,
-		"two objects share what they have shared":  ofA.ring == ofB.ring,
-		"an object with a channel is shared":       ofA.waiter == a.waiter,
-		"an error is shared":                       ofA.err == io.EOF,
-		"a lock is shared":                         ofA.lock == a.lock,
-		"a lock that guards a function is shared":  ofA.guarded == a.guarded,
-		"a lock that guards only data is not":      ofB.guarded != b.guarded,
-		"the copy of a lock that was held is free": ofB.guarded.mu.TryLock(),
+		"a cycle stays one":                       ofA.ring.next == ofA.ring && ofA.ring != a.ring,
+		"two objects share what they have shared": ofA.ring == ofB.ring,
+		"a pointer into a struct follows it":      ofA.list.PushFront(2).Next() == nil && a.list.Front().Value == 1,
+		"a foreign object is shared":              ofA.test == a.test,
+		"an error is shared":                      ofA.err == io.EOF,
+		"a copy has its own locks":                ofA.lock != a.lock && ofA.guarded != a.guarded && ofA.guarded.mu.TryLock(),
 	} {
 		if !isRight {
 			t.Errorf("it is not true that %s", what)
@@ -91,13 +103,34 @@ func TestWhatACopyShares(t *testing.T) {
 	}
 }
 
-func TestNoSnapshotOfWhatCannotBeRead(t *testing.T) {
+func TestObjectsThatTwoSnapshotsReach(t *testing.T) {
+	a, b := newAgent(), newAgent()
+	a.guarded.notify = func() {}
+	b.guarded, b.ring = a.guarded, a.ring
+	first, second := take(t, a), take(t, b)
+	ofFirst, ofSecond := copiesOf(first)[0].(*agent), copiesOf(second)[0].(*agent)
+	if ofSecond.guarded != a.guarded || ofSecond.ring != a.ring || second.Changes([]any{b}) != nil {
+		t.Error("the second snapshot has read what the first has claimed")
+	}
+	if ofFirst.guarded != a.guarded || ofFirst.ring == a.ring || first.Changes([]any{a}) == nil {
+		t.Error("the first snapshot must share only the part with a lock, and must assume a change")
+	}
+	first.Close()
+	second.Close()
+	if copiesOf(take(t, b))[0].(*agent).ring == b.ring {
+		t.Error("a claim outlasts its snapshot")
+	}
+}
+
+func TestASnapshotOfWhatCannotBeReadIsEmpty(t *testing.T) {
 	locked, large := newAgent(), newAgent()
 	locked.guarded.mu.Lock()
 	large.any = make([]string, 1<<20)
 	for _, a := range []*agent{locked, large} {
-		if snapshot.Take([]any{a}, nil) != nil || !a.lock.TryLock() {
-			t.Error("there is a snapshot, or a lock is still held")
+		s := take(t, a)
+		a.name = "b"
+		if s.Changes([]any{a}) != nil || copiesOf(s) != nil {
+			t.Error("the snapshot has content")
 		}
 	}
 }
