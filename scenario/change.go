@@ -5,11 +5,9 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
-	"slices"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
-	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
@@ -90,7 +88,7 @@ type edits struct {
 // editedParams compares a system with the system that an Algorithm has made, or else with the given system.
 func editedParams(given, sys model.System) edits {
 	made := cmp.Or(sys.Original(), &given)
-	return edits{smaller.EditedParams(&sys, made), slices.EqualFunc(made.Agents, sys.Agents, call.IsCopy)}
+	return edits{smaller.EditedParams(&sys, made), smaller.Difference(&sys, made) == ""}
 }
 
 // removeFrom leaves the parameters out of a report. Explore does so only if an Algorithm has made the system.

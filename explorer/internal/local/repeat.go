@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/internal/call"
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -227,7 +227,7 @@ func (t *Table) siteOf(in Input, k model.MoveKind, action string) call.Site {
 func impurity(site call.Site, fields []string) error {
 	why := "a later call returns a different result"
 	if names := slices.DeleteFunc(slices.Clone(fields), func(name string) bool { return name == "" }); len(names) > 0 {
-		why += fmt.Sprintf(", and the search has changed %s in the value that was given to model.Of", printable.Enumerate(names, "and"))
+		why += fmt.Sprintf(", and the search has changed %s in the value that was given to model.Of", strings.Join(names, " and "))
 	}
 	return &call.ImpureError{
 		Site: site,

@@ -162,7 +162,7 @@ var importsOnly = map[string][]string{
 	"explorer/internal/fair":    {},
 	"internal/sys/pace":         {},
 	"internal/checks/tidy":      {},
-	"cli/internal/gotest":       {"model", "internal/printable", "trace"},
+	"cli/internal/gotest":       {"model", "internal/printable", "internal/sys/shell", "trace"},
 	"internal/sys/wholefile":    {},
 	"internal/textfile":         {"internal/sys/wholefile"},
 	"vet":                       {},
@@ -174,9 +174,9 @@ var importsOnly = map[string][]string{
 	"explorer/internal/reduce":     {"model", "explorer/internal/stateset", "explorer/internal/local"},
 	"explorer/internal/packed":     {"model", "internal/agent/choice", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
-	"runner": {"model", "internal/agent/audit", "internal/printable", "internal/sys/hostname", "internal/agent/smaller", "internal/call", "internal/values/canonical", "internal/agent/machine", "internal/agent/unchecked", "internal/values/patch", "internal/sys/wholefile", "internal/textfile", "trace"},
+	"runner": {"model", "internal/agent/audit", "internal/printable", "internal/sys/hostname", "internal/sys/shell", "internal/agent/smaller", "internal/call", "internal/values/canonical", "internal/agent/machine", "internal/agent/unchecked", "internal/values/patch", "internal/sys/wholefile", "internal/textfile", "trace"},
 	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/agent/renamed", "internal/agent/rolling", "internal/show/timeouts", "internal/agent/smaller", "internal/harness/debug", "internal/harness/recheck", "explorer", "internal/show/caveats", "internal/show/knob", "internal/show/wording", "internal/show/digraph", "internal/show/reported", "internal/harness/outcome",
-		"internal/servicetest", "internal/harness/source", "internal/show/steps", "internal/show/chart", "internal/show/viewer", "internal/sys/wholefile", "internal/sys/sweeps", "internal/show/digraph"},
+		"internal/servicetest", "internal/harness/source", "internal/show/steps", "internal/show/chart", "internal/show/viewer", "internal/sys/wholefile", "internal/sys/shell", "internal/sys/sweeps", "internal/show/digraph"},
 	"graphviz": {"explorer", "internal/show/digraph", "internal/show/layout", "internal/show/raster"},
 
 	"internal/show/digraph": {"model", "internal/printable", "internal/show/figure", "explorer"},

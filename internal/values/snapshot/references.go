@@ -50,10 +50,9 @@ func (c *copier) fillReference(to, from reflect.Value) (digest uint64) {
 func (c *copier) mayRead(object unsafe.Pointer) bool {
 	switch c.purpose {
 	case saving:
-		return c.claim(object)
+		return claims.add(c.Snapshot, object)
 	case comparing:
-		others := slices.DeleteFunc(slices.Clone(claims.of[object]), func(owner *Snapshot) bool { return owner == c.Snapshot })
-		return !c.shared[object] && len(others) == 0
+		return !c.shared[object] && !claims.hasOther(c.Snapshot, object)
 	}
 	return !c.shared[object]
 }
