@@ -124,6 +124,17 @@ func TestAVoteInTheValueOfAnAgentIsNoticed(t *testing.T) {
 				return first == id
 			})
 		},
+		"beside a pool": func() model.Node {
+			type memory struct {
+				votedFor model.ID
+				buffers  *sync.Pool
+			}
+			buffers := &sync.Pool{New: func() any { return &bytes.Buffer{} }}
+			return voterWith(memory{buffers: buffers}, func(m *memory, id model.ID) bool {
+				m.buffers.Put(m.buffers.Get().(*bytes.Buffer))
+				return grantOnce(&m.votedFor, id)
+			})
+		},
 		"beside a channel": func() model.Node {
 			type memory struct {
 				votedFor model.ID

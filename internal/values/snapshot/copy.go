@@ -65,6 +65,8 @@ func (c *copier) count(values int) {
 func (c *copier) fill(to, from reflect.Value) (digest uint64) {
 	c.count(1)
 	switch k := c.kindOf(from.Type()); {
+	case from.Type() == reflect.TypeFor[sync.Pool](): // the copy is empty, and makes its own items
+		return c.fill(to.FieldByName("New"), from.FieldByName("New"))
 	case k&isLock != 0:
 		c.locks++
 		return 0
