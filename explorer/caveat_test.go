@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -84,7 +84,7 @@ func TestATimerThatNeverExpires(t *testing.T) {
 			large := c.sys
 			large.Agents = append(slices.Clone(large.Agents), model.Of(scripted[int, int]{actions: countTo[int](50)}))
 			wantCaveats(t, explore(t, large, explorer.Options{Search: explorer.DFS, Depth: new(12)}), want...)
-			wantCaveats(t, spend(t, endless(c.sys), explorer.Options{}, littleWork/4, only(effort.Hunting)), want...)
+			wantCaveats(t, spend(t, endless(c.sys), explorer.Options{}, littleWork/4, only(schedule.Hunting)), want...)
 		})
 	}
 }
@@ -174,7 +174,7 @@ func TestTheCaveatsOfASample(t *testing.T) {
 		"liveness": {spending(model.Eventually("p", at(-1))), explorer.CaveatUnprovedLiveness},
 	} {
 		t.Run(name, func(t *testing.T) {
-			wantCaveats(t, spend(t, endless(c.sys), explorer.Options{}, littleWork/4, only(effort.Hunting)), kindIf(c.want != "", c.want)...)
+			wantCaveats(t, spend(t, endless(c.sys), explorer.Options{}, littleWork/4, only(schedule.Hunting)), kindIf(c.want != "", c.want)...)
 		})
 	}
 }

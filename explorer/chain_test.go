@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -28,7 +28,7 @@ func chain(moves int) model.System {
 // A level takes more than 50 µs however few states it has, and a unit of work stands for a nanosecond.
 func TestEachLevelOfAChainIsWork(t *testing.T) {
 	const work, most = 100_000_000, 2000
-	r, err := explorer.ExploreWithWork(t.Context(), chain(1<<30), explorer.Options{}, work, only(effort.BreadthFirst))
+	r, err := explorer.ExploreWithWork(t.Context(), chain(1<<30), explorer.Options{}, work, only(schedule.BreadthFirst))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -187,7 +187,7 @@ func TestEffortFollowsChoices(t *testing.T) {
 			}
 			return nil
 		}))
-	turns := only(effort.OnSet)
+	turns := only(schedule.OnSet)
 	r, err := explorer.ExploreWithWork(t.Context(), sys, explorer.Options{}, 1_000_000_000, turns)
 	if err != nil {
 		t.Fatal(err)

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -19,7 +19,7 @@ func TestOnlyAProofWithoutClocksAssumesNoDrift(t *testing.T) {
 	readsNetwork := model.Always("few", func(v model.View) error { return errorIf(len(v.InFlight()) > 9) })
 	for _, properties := range [][]model.Property{{fine}, {fine, readsNetwork}} {
 		sys := withWheels(model.System{Agents: []model.Node{producer(4), remembering(), leasing(2)}, Properties: properties}, 12)
-		r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch, effort.Hunting))
+		r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(schedule.SymbolicSearch, schedule.Hunting))
 		isWhole := len(properties) == 1
 		if !r.Effort.IsWithoutClocks || (r.Verdict == explorer.Holds) != isWhole || assumesClocks(r) == isWhole {
 			t.Errorf("with %d properties: %s, assuming %q, after %+v", len(properties), r.Verdict, r.Assumptions, r.Effort)
@@ -48,14 +48,14 @@ func keepingLease() model.Node {
 func TestAnExpiryWithoutClocksRemovesNoCaveat(t *testing.T) {
 	sys := model.System{Agents: []model.Node{producer(4), remembering(), keepingLease()}, Properties: []model.Property{fine}}
 	complete := explore(t, sys, explorer.Options{})
-	r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch, effort.Hunting))
+	r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(schedule.SymbolicSearch, schedule.Hunting))
 	if len(r.Caveats) != 1 || !slices.Equal(r.Caveats, complete.Caveats) || r.NeverHappened != complete.NeverHappened || !assumesClocks(r) {
 		t.Errorf("the caveats are %v, with the note %q; want %v, with %q", r.Caveats, r.NeverHappened, complete.Caveats, complete.NeverHappened)
 	}
 
 	// With so many ticks, only the proof without clocks ends.
 	sys.Agents = append(sys.Agents, leasing(1<<20))
-	r = spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch, effort.Hunting))
+	r = spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(schedule.SymbolicSearch, schedule.Hunting))
 	isSample := func(c explorer.Caveat) bool {
 		return c.Timer == "lease ends" && strings.Contains(c.Text, "as far as the search went")
 	}
@@ -71,7 +71,7 @@ func TestAnExpiryWithoutClocksRemovesNoAgentFromACaveat(t *testing.T) {
 	}})
 	sys := model.System{Agents: []model.Node{producer(4), remembering(), keepingLease(), idle}, Properties: []model.Property{fine}}
 	complete := explore(t, sys, explorer.Options{})
-	r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch, effort.Hunting))
+	r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(schedule.SymbolicSearch, schedule.Hunting))
 	if len(r.Caveats) != 1 || !slices.Equal(r.Caveats, complete.Caveats) {
 		t.Errorf("the caveats are %v, want %v", r.Caveats, complete.Caveats)
 	}
@@ -166,7 +166,7 @@ func TestAnOrderWithoutClocksRemovesNoCaveat(t *testing.T) {
 	sys := model.System{Agents: []model.Node{producer(4), remembering(), racing}, Properties: []model.Property{fine}}
 	sys.Observer = model.Observe(false, func(_ bool, e model.Event) bool { return e.After.(twoCountdowns).IsLate }, 3)
 	complete := explore(t, sys, explorer.Options{})
-	r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch, effort.Hunting))
+	r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(schedule.SymbolicSearch, schedule.Hunting))
 	if len(r.Caveats) != 1 || !slices.Equal(r.Caveats, complete.Caveats) {
 		t.Errorf("the caveats are %v, want %v", r.Caveats, complete.Caveats)
 	}

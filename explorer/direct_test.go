@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/bench/effort/queue"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -61,7 +62,7 @@ func endsWithItsOwn(id model.ID, s scribeState) error {
 }
 
 func walkDirectly(t *testing.T, sys model.System) *explorer.Report {
-	return spend(t, sys, explorer.Options{}, littleWork, only(effort.DirectWalks))
+	return spend(t, sys, explorer.Options{}, littleWork, only(schedule.DirectWalks))
 }
 
 func TestDirectWalksGetPromisedValuesAndAreNoEvidence(t *testing.T) {
@@ -100,7 +101,7 @@ func TestADirectWalkMeetsAPanic(t *testing.T) {
 func TestADirectWalkMeetsAHang(t *testing.T) {
 	sys := scribe{func() { <-t.Context().Done() }}.system(endsWithItsOwn)
 	o := explorer.Options{HandlerTime: 500 * time.Millisecond}
-	_, err := explorer.ExploreWithWork(t.Context(), sys, o, littleWork, only(effort.DirectWalks))
+	_, err := explorer.ExploreWithWork(t.Context(), sys, o, littleWork, only(schedule.DirectWalks))
 	if !effort.IsHang(err) || !strings.Contains(err.Error(), "Receive") {
 		t.Errorf("the error is %v", err)
 	}
@@ -114,7 +115,7 @@ func TestDirectWalksEndIfTheirProposalsFail(t *testing.T) {
 		}
 		return nil
 	})}
-	if r := spend(t, sys, explorer.Options{}, 100*littleWork, only(effort.DirectWalks)); r.Violation != nil || r.Effort.Spent > 0.5 {
+	if r := spend(t, sys, explorer.Options{}, 100*littleWork, only(schedule.DirectWalks)); r.Violation != nil || r.Effort.Spent > 0.5 {
 		t.Errorf("%s after %v of the effort", r.Verdict, r.Effort.Spent)
 	}
 }
@@ -125,7 +126,7 @@ func TestTheSearchWithoutFaultsFindsTheTenMovesOfTheQueue(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := spend(t, sys, explorer.Options{}, int64(effort.Unit), only(effort.WithoutFaults))
+	r := spend(t, sys, explorer.Options{}, int64(effort.Unit), only(schedule.WithoutFaults))
 	if r.Violation == nil || r.Violation.Moves != 10 {
 		t.Errorf("the violation is %+v", r.Violation)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -27,7 +27,7 @@ func TestHuntsRaiseNoAlarmAboutRuns(t *testing.T) {
 				continue
 			}
 			for seed := range longtest.Scale[uint64](1, 1) {
-				r := spend(t, sys, explorer.Options{Seed: seed}, 8*littleWork, only(effort.Hunting))
+				r := spend(t, sys, explorer.Options{Seed: seed}, 8*littleWork, only(schedule.Hunting))
 				if r.Violation != nil || r.Effort != nil && r.Effort.Stalls != nil {
 					t.Errorf("%s with %d agents and seed %d: %+v, %+v", a.Name, r.Agents, seed, r.Violation, r.Effort.Stalls)
 				} else if r.Effort != nil && seed == 0 {

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -153,7 +153,7 @@ func TestRandomLoopsWithGrowth(t *testing.T) {
 		if rng.IntN(2) == 0 {
 			sys.Crash, sys.Budgets = sys.Population(), map[model.Budget]int{model.Crashes: 1}
 		}
-		r := spend(t, sys, explorer.Options{Shift: true, Seed: seed}, 12_000_000, only(effort.Hunting))
+		r := spend(t, sys, explorer.Options{Shift: true, Seed: seed}, 12_000_000, only(schedule.Hunting))
 		if r.Violation == nil {
 			escapes.Add(1)
 			return false

@@ -6,12 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/google/go-cmp/cmp"
 )
 
 // withWheels adds agents that only multiply the states, each by four.
@@ -78,10 +77,10 @@ func TestWalksGrowLonger(t *testing.T) {
 	const far = 1000
 	sys := systemOf(model.Of(scripted[int, int]{actions: countTo[int](1 << 30)}))
 	sys.Properties = []model.Property{neverAt(1, far)}
-	if r := spend(t, sys, explorer.Options{}, littleWork, only(effort.Hunting)); r.Violation != nil {
+	if r := spend(t, sys, explorer.Options{}, littleWork, only(schedule.Hunting)); r.Violation != nil {
 		t.Fatal("an ordinary hunt gets that far")
 	}
-	if r := spend(t, sys, explorer.Options{}, littleWork, only(effort.LongWalks)); r.Violation == nil || r.Violation.Moves != far {
+	if r := spend(t, sys, explorer.Options{}, littleWork, only(schedule.LongWalks)); r.Violation == nil || r.Violation.Moves != far {
 		t.Errorf("%s, to a depth of %d", r.Verdict, r.Effort.SampledDepth)
 	}
 }
@@ -108,7 +107,7 @@ func TestAProofHasItsOwnEvidence(t *testing.T) {
 		property model.Property
 		want     explorer.Verdict
 	}{{staysOpen, explorer.Holds}, {mistaken, explorer.Untested}} {
-		r := spend(t, locked(opening, c.property), explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch))
+		r := spend(t, locked(opening, c.property), explorer.Options{Depth: new(2)}, 2*littleWork, only(schedule.SymbolicSearch))
 		if r.Verdict != c.want || r.Caveats != nil || r.Unhandled == nil || len(*r.Unhandled) > 0 {
 			t.Errorf("%s: %s, with the caveats %v and the unhandled messages %v", c.property.Name, r.Verdict, r.Caveats, r.Unhandled)
 		}
@@ -128,8 +127,8 @@ func TestAViolationThatAProofMeetsGetsItsPath(t *testing.T) {
 		return 1
 	}, 1, 2)
 	for name, sys := range map[string]model.System{"a duplicate": duplicating, "a panic of the observer": observed} {
-		r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch))
-		if r.Violation == nil || r.Effort.FoundBy != effort.SymbolicSearch.String() {
+		r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(schedule.SymbolicSearch))
+		if r.Violation == nil || r.Effort.FoundBy != schedule.SymbolicSearch.String() {
 			t.Errorf("%s: %s, with the notes %q", name, r.Verdict, r.Notes)
 		}
 	}
@@ -139,7 +138,7 @@ func TestASpuriousCounterexampleIsNamed(t *testing.T) {
 	counting := model.Of(scripted[int, int]{receive: func(n int, _ model.Message[int]) (int, []model.Message[int]) { return min(n+1, 3), nil }})
 	sys := locked(counting, neverAt(2, 2))
 	sys.Network = model.Fifo // so only the set can be searched symbolically
-	r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch))
+	r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(schedule.SymbolicSearch))
 	why := r.Properties[0].WhyOpen
 	if r.Verdict != explorer.Incomplete || !strings.Contains(why, "a message can arrive again") || !strings.Contains(why, "right 1") {
 		t.Errorf("%s: %s", r.Verdict, why)
@@ -157,7 +156,7 @@ func TestSmallerSettingsAreProvedInSimplerSystems(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := spend(t, sys, explorer.Options{Algorithm: algorithm}, 20*littleWork, only(effort.SmallerSearch))
+	r := spend(t, sys, explorer.Options{Algorithm: algorithm}, 20*littleWork, only(schedule.SmallerSearch))
 	if !slices.ContainsFunc(r.Effort.Smaller, func(s explorer.SmallerSetting) bool { return len(s.Holds) == 1 && s.States > 1<<24 }) {
 		t.Errorf("the smaller settings are %+v", r.Effort.Smaller)
 	}

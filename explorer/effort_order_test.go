@@ -6,12 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/google/go-cmp/cmp"
 )
 
 // fairly is an agent with one fair action.
@@ -37,11 +36,11 @@ func TestSymbolicProofsOnQueues(t *testing.T) {
 	byOne := model.EachChange("by one", func(_ model.ID, before, after int) error { return errorIf(after != before+1) })
 	for _, c := range []struct {
 		property     model.Property
-		strategies   []effort.Kind
+		strategies   []schedule.Kind
 		coversLosses bool
 		fairness     string
 	}{
-		{rises, only(effort.Hunting, effort.Skipping), true, ""},
+		{rises, only(schedule.Hunting, schedule.Skipping), true, ""},
 		{byOne, nil, false, ""},
 		{model.Eventually("all arrive", isAtNumber(2, 4)), nil, false, `weak for each queue and "go"`},
 	} {
@@ -77,8 +76,8 @@ func TestSymbolicViolationsOfLiveness(t *testing.T) {
 	narrow.Properties = []model.Property{model.Eventually("a narrow cycle", isAtNumber(1, -1))}
 
 	for _, sys := range []model.System{panics, beating, narrow} {
-		r := spend(t, sys, explorer.Options{}, 10*littleWork, only(effort.InOrder))
-		if r.Verdict != explorer.Violated || r.Effort.FoundBy != effort.InOrder.String() {
+		r := spend(t, sys, explorer.Options{}, 10*littleWork, only(schedule.InOrder))
+		if r.Verdict != explorer.Violated || r.Effort.FoundBy != schedule.InOrder.String() {
 			t.Errorf("%s: %s, with %+v", sys.Properties[0].Name, r.Verdict, *r.Effort)
 		}
 	}
@@ -89,7 +88,7 @@ func TestNoProverGoesOnAfterASpuriousCounterexample(t *testing.T) {
 	sys := withWheels(systemOf(producer(12), remembering()), 12)
 	sys.Network = model.Fifo
 	sys.Properties = []model.Property{model.EachChange("rises", func(_ model.ID, before, _ int) error { return errorIf(before == 12) })}
-	r := spend(t, sys, explorer.Options{}, 100*littleWork, only(effort.SymbolicSearch, effort.OnSet))
+	r := spend(t, sys, explorer.Options{}, 100*littleWork, only(schedule.SymbolicSearch, schedule.OnSet))
 	why := r.Properties[0].WhyOpen
 	if r.Effort.Spent > 0.5 || !strings.Contains(why, "a message can arrive again") || strings.Contains(why, "too large") {
 		t.Errorf("it has spent %v, and says: %s", r.Effort.Spent, why)
@@ -115,7 +114,7 @@ func TestTheRemedyFollowsFromWhatGrows(t *testing.T) {
 	} {
 		sys := systemOf(c.agent, remembering())
 		sys.Network, sys.Lossy, sys.Properties = model.Fifo, true, []model.Property{neverAt(2, -1)}
-		got := spend(t, sys, explorer.Options{}, 100*littleWork, []effort.Kind{}).Effort.Remedy
+		got := spend(t, sys, explorer.Options{}, 100*littleWork, []schedule.Kind{}).Effort.Remedy
 		got.Flags = nil
 		if diff := cmp.Diff(c.want, *got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)

@@ -5,7 +5,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/show/knob"
@@ -72,7 +72,7 @@ func (x *spender) showProof(property string, setting smaller.Setting) {
 	if x.opts.Progress == nil {
 		return
 	}
-	w := watch{spender: x, step: effort.SmallerFixes.String(), spent: x.session.Spent}
+	w := watch{spender: x, step: schedule.SmallerFixes.String(), spent: x.session.Spent}
 	p := w.progress(search.Progress{})
 	p.Proved = fmt.Sprintf("%q is proved for the fixed twin with %s, where the broken twin fails; larger settings follow", property, setting)
 	x.opts.Progress(p)

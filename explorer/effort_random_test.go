@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	lowering "github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/values/canonical"
@@ -76,15 +76,15 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 	}
 	want, verdict := verdictsOf(sys)
 	happens := reference(sys).Activities
-	for _, step := range []effort.Kind{effort.Hunting, effort.DirectWalks, effort.WithoutFaults, effort.SymbolicSearch, effort.Skipping, effort.InOrder, effort.Sweep, effort.OnSet, effort.SmallerSearch, effort.BreadthFirst} {
+	for _, step := range []schedule.Kind{schedule.Hunting, schedule.DirectWalks, schedule.WithoutFaults, schedule.SymbolicSearch, schedule.Skipping, schedule.InOrder, schedule.Sweep, schedule.OnSet, schedule.SmallerSearch, schedule.BreadthFirst} {
 		o := explorer.Options{Seed: seed}
 		work := int64(littleWork)
 		switch step {
-		case effort.Hunting, effort.DirectWalks:
+		case schedule.Hunting, schedule.DirectWalks:
 			work /= 12
-		case effort.BreadthFirst: // it is cut at any point
+		case schedule.BreadthFirst: // it is cut at any point
 			work = work/12 + rng.Int64N(work/12)
-		case effort.SymbolicSearch, effort.Skipping, effort.InOrder, effort.Sweep, effort.OnSet: // a property must have been tested in the system
+		case schedule.SymbolicSearch, schedule.Skipping, schedule.InOrder, schedule.Sweep, schedule.OnSet: // a property must have been tested in the system
 			o.Depth = new(1)
 		}
 		r := spend(t, sys, o, work, only(step))
@@ -159,7 +159,7 @@ func (c *effortClaims) compareSteps(t *testing.T, sys model.System, small int64)
 		return
 	}
 	seen := map[string]bool{}
-	r := spend(t, withProperty(func(change string) { seen[change] = true }), explorer.Options{Depth: new(2)}, littleWork, only(effort.OnSet))
+	r := spend(t, withProperty(func(change string) { seen[change] = true }), explorer.Options{Depth: new(2)}, littleWork, only(schedule.OnSet))
 	if r.Effort == nil || len(r.Effort.OnSet) == 0 {
 		return
 	}
@@ -176,13 +176,13 @@ func fits(t *testing.T, sys model.System, states int64) bool {
 	return explore(t, sys, explorer.Options{KeepGoing: true, MaxStates: states, NoReduction: true, Workers: 1, CheapLabels: true}).Complete
 }
 
-func (c *effortClaims) count(step effort.Kind, r *explorer.Report) {
+func (c *effortClaims) count(step schedule.Kind, r *explorer.Report) {
 	c.proved.Add(int64(len(r.Effort.OnSet)))
-	if r.Violation != nil && step != effort.BreadthFirst {
-		map[effort.Kind]*atomic.Int64{
-			effort.Hunting: &c.hunted, effort.SymbolicSearch: &c.onSet, effort.Skipping: &c.onSet, effort.InOrder: &c.onSet,
-			effort.Sweep: &c.onSet, effort.OnSet: &c.onSet, effort.SmallerSearch: &c.inSmaller,
-			effort.DirectWalks: &c.walked, effort.WithoutFaults: &c.faultless,
+	if r.Violation != nil && step != schedule.BreadthFirst {
+		map[schedule.Kind]*atomic.Int64{
+			schedule.Hunting: &c.hunted, schedule.SymbolicSearch: &c.onSet, schedule.Skipping: &c.onSet, schedule.InOrder: &c.onSet,
+			schedule.Sweep: &c.onSet, schedule.OnSet: &c.onSet, schedule.SmallerSearch: &c.inSmaller,
+			schedule.DirectWalks: &c.walked, schedule.WithoutFaults: &c.faultless,
 		}[step].Add(1)
 	} else if slices.ContainsFunc(r.Effort.Smaller, func(s explorer.SmallerSetting) bool { return len(s.Violated) > 0 }) {
 		c.onlyInSmaller.Add(1)

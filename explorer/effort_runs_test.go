@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -62,7 +62,7 @@ func printed[S, M any](a scripted[S, M]) model.Node {
 
 func hunted(t *testing.T, sys model.System, o explorer.Options) *explorer.Report {
 	t.Helper()
-	return spend(t, sys, o, littleWork, only(effort.Hunting))
+	return spend(t, sys, o, littleWork, only(schedule.Hunting))
 }
 
 func TestAHuntFindsABlockedRun(t *testing.T) {
@@ -167,7 +167,7 @@ func TestSmallerSettingsOfLiveness(t *testing.T) {
 	// With a lower budget of timeouts, the leader cannot retry. That is no bug.
 	sys := replication(2, true)
 	sys.Budgets[model.Drops] = 3
-	r := spend(t, sys, explorer.Options{}, 4*littleWork, only(effort.SmallerSearch))
+	r := spend(t, sys, explorer.Options{}, 4*littleWork, only(schedule.SmallerSearch))
 	hasFaults := false
 	for _, s := range r.Effort.Smaller {
 		if len(s.Violated) > 0 {
@@ -185,7 +185,7 @@ func TestSmallerSettingsOfLiveness(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r = spend(t, sys, explorer.Options{Algorithm: blocking}, 4*littleWork, only(effort.SmallerSearch))
+	r = spend(t, sys, explorer.Options{Algorithm: blocking}, 4*littleWork, only(schedule.SmallerSearch))
 	if r.Verdict != explorer.Violated || r.Agents != 7 || !strings.Contains(r.Effort.FoundBy, "smaller") {
 		t.Errorf("%s with %d agents, found by %q", r.Verdict, r.Agents, r.Effort.FoundBy)
 	}
@@ -201,7 +201,7 @@ func TestRandomHuntsOfRuns(t *testing.T) {
 			return false
 		}
 		want := runsOf(&sys).verdict(sys.Properties[0])
-		r := spend(t, sys, explorer.Options{Seed: seed}, 6_000_000, only(effort.Hunting))
+		r := spend(t, sys, explorer.Options{Seed: seed}, 6_000_000, only(schedule.Hunting))
 		comparePaths(t, sys, r)
 		if r.Effort == nil {
 			return true

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -22,7 +22,7 @@ func ticking(p model.Property) model.System { return withProperties(countingTo(0
 
 func wantStalls(t *testing.T, name string, sys model.System, want int) {
 	t.Helper()
-	r := spend(t, sys, explorer.Options{}, 2*littleWork, only(effort.Hunting))
+	r := spend(t, sys, explorer.Options{}, 2*littleWork, only(schedule.Hunting))
 	if r.Verdict != explorer.Incomplete || len(r.Effort.Stalls) != want {
 		t.Errorf("%s: %s with %d stalls, want %d", name, r.Verdict, len(r.Effort.Stalls), want)
 	}
@@ -75,7 +75,7 @@ func TestALoopWithALaggingCounterMustLast(t *testing.T) {
 		write[0].Fair = true
 		sys := systemOf(model.Of(scripted[writer, string]{fresh: func(model.ID, int) (writer, words) { return writer{1, 1, false}, nil }, actions: write}))
 		sys.Properties = []model.Property{model.Eventually("flushed", func(v model.View) bool { return model.StateOf[writer](v, 1).HasFlushed })}
-		r := spend(t, sys, explorer.Options{Shift: true}, 7*littleWork, only(effort.Hunting)) // the first hunt has a seventh
+		r := spend(t, sys, explorer.Options{Shift: true}, 7*littleWork, only(schedule.Hunting)) // the first hunt has a seventh
 		if r.Verdict != want || r.Effort.Stalls != nil {
 			t.Errorf("batches of %d: %s with %d stalls, want %s", batch, r.Verdict, len(r.Effort.Stalls), want)
 		}

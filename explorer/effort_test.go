@@ -10,21 +10,20 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/live"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
+	"github.com/google/go-cmp/cmp"
 )
 
 // littleWork is about a twentieth of a second.
 const littleWork = 50_000_000
 
-func spend(t *testing.T, sys model.System, o explorer.Options, work int64, strategies []effort.Kind) *explorer.Report {
+func spend(t *testing.T, sys model.System, o explorer.Options, work int64, strategies []schedule.Kind) *explorer.Report {
 	t.Helper()
 	r, err := explorer.ExploreWithWork(t.Context(), sys, o, work, strategies)
 	if err != nil {
@@ -34,7 +33,7 @@ func spend(t *testing.T, sys model.System, o explorer.Options, work int64, strat
 }
 
 // only returns the strategies that get all work, after a first search that stops soon.
-func only(strategies ...effort.Kind) []effort.Kind { return strategies }
+func only(strategies ...schedule.Kind) []schedule.Kind { return strategies }
 
 func TestEffortChangesNoSmallSearch(t *testing.T) {
 	for _, sys := range []model.System{wiped(t, "mark2", 3), made(t, "mark3", model.Config{}), made(t, "twophase-blocking", model.Config{})} {
@@ -126,7 +125,7 @@ func TestViolationsInSmallerSettings(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			r := spend(t, sys, explorer.Options{Algorithm: test.algorithm}, 10*littleWork, only(effort.SmallerSearch))
+			r := spend(t, sys, explorer.Options{Algorithm: test.algorithm}, 10*littleWork, only(schedule.SmallerSearch))
 			isViolated := func(s explorer.SmallerSetting) bool { return len(s.Violated) > 0 }
 			if r.Verdict != test.verdict || !maps.Equal(r.Effort.Lowered, test.lowered) {
 				t.Fatalf("the verdict is %s with %v, want %s with %v", r.Verdict, r.Effort.Lowered, test.verdict, test.lowered)
@@ -159,7 +158,7 @@ func TestEffortUsesNoAlgorithmForAChangedSystem(t *testing.T) {
 		t.Fatal(err)
 	}
 	sys.Assumptions = []model.Assumption{{Name: "all is well", Holds: func(model.View) bool { return true }}}
-	r := spend(t, sys, explorer.Options{Algorithm: algorithm}, littleWork, only(effort.SmallerSearch))
+	r := spend(t, sys, explorer.Options{Algorithm: algorithm}, littleWork, only(schedule.SmallerSearch))
 	if r.Verdict != explorer.Incomplete || !strings.Contains(strings.Join(r.Notes, "\n"), "the field Assumptions") {
 		t.Errorf("the verdict is %s, with the notes %q", r.Verdict, r.Notes)
 	}
@@ -213,7 +212,7 @@ var fine = model.Always("fine", func(v model.View) error { return errorIf(floorO
 func TestProofWithASometimesThatNoSetReaches(t *testing.T) {
 	isQuiet := model.Sometimes("quiet", func(v model.View) bool { return floorOf(v) > 0 && len(v.InFlight()) == 0 })
 	sys := model.System{Agents: []model.Node{producer(3), remembering()}, Properties: []model.Property{fine, isQuiet}}
-	r := spend(t, sys, explorer.Options{Depth: new(2)}, littleWork, only(effort.OnSet))
+	r := spend(t, sys, explorer.Options{Depth: new(2)}, littleWork, only(schedule.OnSet))
 	if r.Verdict != explorer.Holds || len(r.Effort.OnSet) != 1 {
 		t.Errorf("the verdict is %s, with %q proved on a set", r.Verdict, r.Effort.OnSet)
 	}
@@ -227,7 +226,7 @@ func TestEffortFindsALoopInAnEndlessSystem(t *testing.T) {
 		Agents:     []model.Node{flip, model.Of(scripted[int, int]{actions: []model.Action[int, int]{mayCount}})},
 		Properties: []model.Property{model.Eventually("two", func(v model.View) bool { return floorOf(v) == 2 })},
 	}
-	if r := spend(t, sys, explorer.Options{}, littleWork, only(effort.BreadthFirst)); r.Verdict != explorer.Violated {
+	if r := spend(t, sys, explorer.Options{}, littleWork, only(schedule.BreadthFirst)); r.Verdict != explorer.Violated {
 		t.Errorf("the verdict is %s", r.Verdict)
 	}
 }
@@ -247,7 +246,7 @@ func TestEffortCountsAllWork(t *testing.T) {
 	t.Run("contents of queues", func(t *testing.T) {
 		deaf := model.Of(refusing{})
 		sys := model.System{Network: model.Fifo, Agents: []model.Node{producer(math.MaxInt), deaf}, Properties: []model.Property{fine}}
-		if r := spend(t, sys, explorer.Options{}, littleWork, only(effort.BreadthFirst)); r.States > 600 {
+		if r := spend(t, sys, explorer.Options{}, littleWork, only(schedule.BreadthFirst)); r.States > 600 {
 			t.Errorf("the queue has got %d messages", r.States)
 		}
 	})
@@ -261,7 +260,7 @@ func TestEffortCountsAllWork(t *testing.T) {
 				inputs++
 			}}},
 		})
-		spend(t, model.System{Agents: nodes.Agents(1)}, explorer.Options{}, littleWork, only(effort.BreadthFirst))
+		spend(t, model.System{Agents: nodes.Agents(1)}, explorer.Options{}, littleWork, only(schedule.BreadthFirst))
 		if inputs > 100_000 {
 			t.Errorf("the objects have got %d inputs", inputs)
 		}

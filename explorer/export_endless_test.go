@@ -38,7 +38,7 @@ func ExploreEndless(ctx context.Context, sys model.System, stops bool, unit sear
 	}
 	r := &reporter{retracer: retracer{Search: s, opts: o}}
 	x := r.spenderOfEndless()
-	x.session.Unit, x.question.Work = unit, unit
+	x.session.Unit, x.question.Unit, x.question.Work = unit, unit, unit
 	continuation := endless.Watch(s, endless.Options{Stops: stops}, func() (*effort.Session, effort.Question) { return x.session, x.question })
 	err = r.search()
 	answer := continuation.End()

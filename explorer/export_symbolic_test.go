@@ -3,9 +3,9 @@ package explorer
 import (
 	"context"
 
-	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
@@ -44,8 +44,8 @@ func FollowHint(ctx context.Context, of *Searched, r symbolic.Result, moves []gl
 
 // ProveSimpler searches a system to a depth, and then gives some work to one strategy. It returns the proof that this finds, or nil.
 // Unlike a report, it also has one for a property that the system itself has not tested so far.
-func ProveSimpler(ctx context.Context, sys model.System, depth int, strategy effort.Kind, work search.Work) (*verdict.Proof, error) {
-	x, err := spenderWith(ctx, &sys, Options{Depth: &depth}, work, []effort.Kind{strategy})
+func ProveSimpler(ctx context.Context, sys model.System, depth int, strategy schedule.Kind, work search.Work) (*verdict.Proof, error) {
+	x, err := spenderWith(ctx, &sys, Options{Depth: &depth}, work, []schedule.Kind{strategy})
 	if err != nil {
 		return nil, err
 	}

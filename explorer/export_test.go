@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/call"
@@ -50,7 +51,7 @@ func ExploreReduced(ctx context.Context, sys model.System, o Options, from int64
 
 // ExploreWithWork is Explore with an effort of 1, of which the work is another. Unless only is nil, the search breadth first stops at once,
 // or at Options.Depth, and the strategies of these kinds get all other work.
-func ExploreWithWork(ctx context.Context, sys model.System, o Options, work int64, only []effort.Kind) (*Report, error) {
+func ExploreWithWork(ctx context.Context, sys model.System, o Options, work int64, only []schedule.Kind) (*Report, error) {
 	x, err := spenderWith(ctx, &sys, o, search.Work(work), only)
 	if err != nil {
 		return nil, err
@@ -58,7 +59,7 @@ func ExploreWithWork(ctx context.Context, sys model.System, o Options, work int6
 	return x.spend(onlyCopies)
 }
 
-func spenderWith(ctx context.Context, sys *model.System, o Options, unit search.Work, only []effort.Kind) (*spender, error) {
+func spenderWith(ctx context.Context, sys *model.System, o Options, unit search.Work, only []schedule.Kind) (*spender, error) {
 	o.Effort, o.HandlerTime, o.Workers = max(1, o.Effort), cmp.Or(o.HandlerTime, call.DefaultLimit), max(1, o.Workers)
 	depth := o.Depth
 	o.Depth = nil
@@ -68,11 +69,11 @@ func spenderWith(ctx context.Context, sys *model.System, o Options, unit search.
 	}
 	q := &x.question
 	q.Strategies = slices.DeleteFunc(q.Strategies, func(s effort.Strategy) bool { return !slices.Contains(only, s.Kind) })
-	if slices.Contains(only, effort.BreadthFirst) {
+	if slices.Contains(only, schedule.BreadthFirst) {
 		q.HeadStart = 1
 		return x, nil
 	}
-	first := effort.Strategy{Kind: effort.BreadthFirst, Run: func(e *effort.Effort, t *effort.Turn) error {
+	first := effort.Strategy{Kind: schedule.BreadthFirst, Run: func(e *effort.Effort, t *effort.Turn) error {
 		s, err := t.Search(effort.Task{System: sys, Properties: q.Properties, Work: 1, Explore: func(s *search.Search) error {
 			if depth != nil {
 				s.MaxDepth, s.MaxWork = depth, 0
@@ -86,7 +87,6 @@ func spenderWith(ctx context.Context, sys *model.System, o Options, unit search.
 		e.Tell(e.Slot(), verdict.Of(s, true))
 		return nil
 	}}
-	first.Weights.Anything = 1
 	q.Strategies = slices.Insert(q.Strategies, 0, first)
 	return x, nil
 }
@@ -94,7 +94,7 @@ func spenderWith(ctx context.Context, sys *model.System, o Options, unit search.
 // ExploreInHunts spends the work of some hunts on them alone.
 func ExploreInHunts(ctx context.Context, sys model.System, o Options, hunts int, each search.Work) (*Report, error) {
 	o.Effort = hunts
-	return ExploreWithWork(ctx, sys, o, int64(each), []effort.Kind{effort.Hunting})
+	return ExploreWithWork(ctx, sys, o, int64(each), []schedule.Kind{schedule.Hunting})
 }
 
 // WrongGuesses returns how often ExploreReduced starts again, because a removed message was not dead.

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -96,7 +96,7 @@ func TestOneCallThatHangsEndsAllSweeps(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := spend(t, sys, explorer.Options{Algorithm: algorithm}, 20*littleWork, only(effort.Sweep, effort.SmallerSearch))
+		r := spend(t, sys, explorer.Options{Algorithm: algorithm}, 20*littleWork, only(schedule.Sweep, schedule.SmallerSearch))
 		if hangs.Load() != 1 || !hasNoteWith(r, "did not return") {
 			t.Errorf("%d calls hang, and the notes are %q", hangs.Load(), r.Notes)
 		}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/agent/renamed"
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/wording"
@@ -242,7 +242,7 @@ func TestTheAgentsAreNotBlamedForAnObserverThatGrows(t *testing.T) {
 	sys := systemOf(model.Of(scripted[int, int]{actions: flip}))
 	sys.Observer = model.Observe(0, func(moves int, _ model.Event) int { return moves + 1 })
 	sys.Properties = []model.Property{model.Always("counted", func(v model.View) error { return errorIf(model.ObserverOf[int](v) < 0) })}
-	r := spend(t, sys, explorer.Options{}, 100*littleWork, []effort.Kind{})
+	r := spend(t, sys, explorer.Options{}, 100*littleWork, []schedule.Kind{})
 	text := strings.Join(wording.Of(r, wording.Reader{}).Grounds(), "\n")
 	checkText(t, "a counting observer", text, "of the observer seems to grow", true)
 	checkText(t, "a counting observer", text, "the agents keep reaching new states", false)

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/harness/debug"
@@ -30,7 +30,7 @@ func TestRandomNotices(t *testing.T) {
 		case 1:
 			efforts.compareSystem(t, seed, sys, 60)
 		case 2, 3, 4, 5:
-			proofs.compareSystem(t, seed, withMore(drawListening(seed), model.Restarts), effort.OnSet)
+			proofs.compareSystem(t, seed, withMore(drawListening(seed), model.Restarts), schedule.OnSet)
 		case 6:
 			proofs.compareSystem(t, seed, drawListening(seed))
 		case 7, 8:
@@ -265,7 +265,7 @@ func TestNoProverLeavesOutTheCauseOfANotice(t *testing.T) {
 	for _, fault := range []model.Budget{model.Disconnects, model.Drops, model.Crashes, model.Partitions} {
 		sys := withMore(model.System{Agents: []model.Node{model.Of(touchy{}), model.Of(touchy{})}, Network: model.TCP}, fault)
 		sys.Properties = []model.Property{always(func(v model.View) bool { return model.StateOf[int](v, 1) >= 0 })}
-		for _, prover := range []effort.Kind{effort.SymbolicSearch, effort.Skipping, effort.InOrder, effort.Sweep, effort.OnSet} {
+		for _, prover := range []schedule.Kind{schedule.SymbolicSearch, schedule.Skipping, schedule.InOrder, schedule.Sweep, schedule.OnSet} {
 			proof, err := explorer.ProveSimpler(t.Context(), sys, 0, prover, littleWork)
 			if err != nil {
 				t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/model"
 )
@@ -277,7 +277,7 @@ func hasLateEnd(r *explorer.Report) bool {
 }
 
 func TestAllProversApplyWithoutFaultsAndClaimNone(t *testing.T) {
-	for _, prover := range []effort.Kind{effort.SymbolicSearch, effort.Skipping, effort.InOrder, effort.Sweep, effort.OnSet} {
+	for _, prover := range []schedule.Kind{schedule.SymbolicSearch, schedule.Skipping, schedule.InOrder, schedule.Sweep, schedule.OnSet} {
 		sys := connectedPair(model.Of(touchy{}), 0)
 		sys.Properties[0] = model.EachAgent("calm", func(_ model.ID, n int) error { return errorIf(n < 0) })
 		proof, err := explorer.ProveSimpler(t.Context(), sys, 0, prover, littleWork)

@@ -6,12 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/google/go-cmp/cmp"
 )
 
 func TestAMessageThatOnlyRestartsACountdownHasAnEffect(t *testing.T) {
@@ -189,7 +188,7 @@ func TestAnOpenPropertySaysWhatHasStoppedItsProof(t *testing.T) {
 			sys.Properties[0] = model.Sometimes("p", func(v model.View) bool { return !isFine(v) })
 		}),
 	} {
-		r := spend(t, sys, explorer.Options{}, 4*littleWork, only(effort.Hunting, effort.SymbolicSearch))
+		r := spend(t, sys, explorer.Options{}, 4*littleWork, only(schedule.Hunting, schedule.SymbolicSearch))
 		if got := r.Properties[0].WhyOpen; !strings.Contains(got, want) {
 			t.Errorf("%s: %q, want %q", r.Verdict, got, want)
 		}

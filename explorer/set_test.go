@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -101,7 +101,7 @@ func TestWhatASetProves(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			sys := model.System{Agents: []model.Node{model.Of(repeater{}), model.Of(tallier{haltsAt: -1})}, Properties: []model.Property{safe}}
 			test.change(&sys)
-			if r := spend(t, sys, explorer.Options{Depth: new(2)}, 10*littleWork, only(effort.OnSet)); r.Verdict != test.want {
+			if r := spend(t, sys, explorer.Options{Depth: new(2)}, 10*littleWork, only(schedule.OnSet)); r.Verdict != test.want {
 				t.Errorf("the system is %s, want %s", r.Verdict, test.want)
 			}
 		})

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
@@ -110,7 +110,7 @@ func (c *simplerClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 }
 
 // compareSystem tries a random prover, unless it is given one.
-func (c *simplerClaims) compareSystem(t *testing.T, seed uint64, sys model.System, prover ...effort.Kind) (isSmall bool) {
+func (c *simplerClaims) compareSystem(t *testing.T, seed uint64, sys model.System, prover ...schedule.Kind) (isSmall bool) {
 	const small = 200
 	random := rand.New(rand.NewPCG(seed, 12))
 	if random.IntN(8) > 0 { // either prevents a proof
@@ -130,9 +130,9 @@ func (c *simplerClaims) compareSystem(t *testing.T, seed uint64, sys model.Syste
 	if !fits(t, sys, small) {
 		return false
 	}
-	step := []effort.Kind{effort.SymbolicSearch, effort.OnSet, effort.Sweep}[random.IntN(3)]
+	step := []schedule.Kind{schedule.SymbolicSearch, schedule.OnSet, schedule.Sweep}[random.IntN(3)]
 	if sys.Network.Ordered() && random.IntN(3) > 0 {
-		step = []effort.Kind{effort.Skipping, effort.InOrder}[random.IntN(2)]
+		step = []schedule.Kind{schedule.Skipping, schedule.InOrder}[random.IntN(2)]
 	}
 	if prover != nil {
 		step = prover[0]

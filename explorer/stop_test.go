@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -113,7 +113,7 @@ func TestRandomStops(t *testing.T) {
 		if err != nil || reduced.Properties[0].Verdict != r.Properties[0].Verdict {
 			t.Errorf("the reduced search differs: %v", err)
 		}
-		hunt := spend(t, sys, explorer.Options{Seed: seed}, 6_000_000, only(effort.Hunting))
+		hunt := spend(t, sys, explorer.Options{Seed: seed}, 6_000_000, only(schedule.Hunting))
 		comparePaths(t, sys, hunt)
 		if hunt.Verdict == explorer.Violated && r.Verdict != explorer.Violated {
 			t.Errorf("a hunt finds a violation, but the verdict is %s", r.Verdict)

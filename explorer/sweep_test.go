@@ -8,12 +8,13 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/model"
 )
 
 // swept searches the first levels of a system, and gives all other work to the sweep.
 func swept(t *testing.T, sys model.System) *explorer.Report {
-	return spend(t, sys, explorer.Options{Depth: new(2)}, 40*littleWork, only(effort.Sweep))
+	return spend(t, sys, explorer.Options{Depth: new(2)}, 40*littleWork, only(schedule.Sweep))
 }
 
 func hasNoteWith(r *explorer.Report, text string) bool {
@@ -77,12 +78,12 @@ func TestAProofIgnoresAPanicBeyondTheBudget(t *testing.T) {
 	givingUp.Properties = []model.Property{neverAt(1, 9)}
 
 	// The sweep finds no path, so it can only name a violation in a caveat.
-	for strategy, ifBroken := range map[effort.Kind]explorer.Verdict{effort.Sweep: explorer.Incomplete, effort.SymbolicSearch: explorer.Violated} {
+	for strategy, ifBroken := range map[schedule.Kind]explorer.Verdict{schedule.Sweep: explorer.Incomplete, schedule.SymbolicSearch: explorer.Violated} {
 		prove := func(sys model.System) *explorer.Report {
 			return spend(t, sys, explorer.Options{Depth: new(1)}, 40*littleWork, only(strategy))
 		}
 		r := prove(backingOff(2))
-		if r.Verdict != explorer.Holds || r.Caveats != nil || r.Effort.IsBySweep != (strategy == effort.Sweep) {
+		if r.Verdict != explorer.Holds || r.Caveats != nil || r.Effort.IsBySweep != (strategy == schedule.Sweep) {
 			t.Errorf("%s: %s, with the caveats %v and the effort %+v", strategy, r.Verdict, r.Caveats, r.Effort)
 		}
 		if r.TimeoutLimit == nil || *r.TimeoutLimit != 2 {

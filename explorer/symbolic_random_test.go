@@ -7,15 +7,14 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
+	"github.com/google/go-cmp/cmp"
 )
 
 // The symbolic search must reach what the reference explorer reaches, and judge it alike.
@@ -261,7 +260,7 @@ func (c *symbolicClaims) compareVerdicts(t *testing.T, sys model.System, o symbo
 
 // compareReports checks that a proof in the system itself says what a complete search says.
 func (c *symbolicClaims) compareReports(t *testing.T, sys model.System) {
-	proof := spend(t, sys, explorer.Options{Depth: new(0)}, littleWork, only(effort.InOrder))
+	proof := spend(t, sys, explorer.Options{Depth: new(0)}, littleWork, only(schedule.InOrder))
 	if proof.Effort == nil || !proof.Effort.IsOfSystem || !proof.Complete {
 		return
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/scenario/testdata/rounds"
@@ -42,7 +42,7 @@ func TestAViolationWithoutAPathInASmallerSetting(t *testing.T) {
 			t.Fatal(err)
 		}
 		o := explorer.Options{Algorithm: &a, Depth: new(3)}
-		wantCaveats(t, spend(t, sys, o, 20*littleWork, only(effort.SmallerSearch)), want)
+		wantCaveats(t, spend(t, sys, o, 20*littleWork, only(schedule.SmallerSearch)), want)
 	}
 }
 
@@ -51,7 +51,7 @@ func TestAViolationOfARelaxedSystemIsNoBug(t *testing.T) {
 	sendsOnce := action("send", func(n int) (int, []model.Message[int], bool) { return 1, model.Send(1, 0), n == 0 })
 	sys := systemOf(model.Of(counts), model.Of(scripted[int, int]{actions: sendsOnce}))
 	sys.Properties = []model.Property{neverAt(1, 2)} // only a set repeats the message
-	r := spend(t, sys, explorer.Options{Depth: new(1)}, 40*littleWork, only(effort.Sweep))
+	r := spend(t, sys, explorer.Options{Depth: new(1)}, 40*littleWork, only(schedule.Sweep))
 	if hasCaveat(r, explorer.CaveatUnrepeated, "never") || !hasNoteWith(r, "violated in a simpler system") {
 		t.Errorf("the caveats are %v, and the notes %q", r.Caveats, r.Notes)
 	}
@@ -71,7 +71,7 @@ func TestAnUnfinishedSettingCallsNothingUnreachable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := spend(t, sys, explorer.Options{Algorithm: &a, Depth: new(3)}, 20*littleWork, only(effort.SmallerSearch))
+	r := spend(t, sys, explorer.Options{Algorithm: &a, Depth: new(3)}, 20*littleWork, only(schedule.SmallerSearch))
 	if found := r.Effort.Smaller; len(found) != 1 || found[0].Unreached != nil {
 		t.Errorf("the smaller settings are %+v", found)
 	}
@@ -92,7 +92,7 @@ func TestAPropertyOfTheNetworkGetsNoFalseAlarm(t *testing.T) {
 		haveVoted := model.StateOf[int](v, 1)+model.StateOf[int](v, 2) == 2
 		return errorIf(haveVoted && len(v.InFlight()) < 2)
 	})}
-	r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet))
+	r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(schedule.OnSet))
 	if r.Verdict != explorer.Incomplete || hasCaveat(r, explorer.CaveatUnrepeated, "two votes") {
 		t.Errorf("%s, with the caveats %v", r.Verdict, r.Caveats)
 	}
@@ -117,7 +117,7 @@ func TestAViolationCountsInTheLastSliceOfASmallerSetting(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := spend(t, sys, explorer.Options{Algorithm: &a, Depth: new(1)}, littleWork/5, only(effort.SmallerSearch))
+		r := spend(t, sys, explorer.Options{Algorithm: &a, Depth: new(1)}, littleWork/5, only(schedule.SmallerSearch))
 		if hasMet && r.Violation == nil {
 			t.Errorf("the violation at a depth of %d was met, but the verdict is %s", depth, r.Verdict)
 		}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -16,7 +16,7 @@ func TestHoldsNamesTheMessagesThatAreNeverSent(t *testing.T) {
 	for name, r := range map[string]*explorer.Report{
 		"breadth first": explore(t, sys, explorer.Options{}),
 		"depth first":   explore(t, sys, explorer.Options{Search: explorer.DFS}),
-		"a proof":       spend(t, sys, explorer.Options{Depth: new(2)}, 40*littleWork, only(effort.SymbolicSearch)),
+		"a proof":       spend(t, sys, explorer.Options{Depth: new(2)}, 40*littleWork, only(schedule.SymbolicSearch)),
 	} {
 		if r.Verdict != explorer.Holds || r.Caveats != nil || r.NeverHappened != note {
 			t.Errorf("%s: %s, with the caveats %v and the note %q", name, r.Verdict, r.Caveats, r.NeverHappened)

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -170,7 +170,7 @@ func TestASampleSaysWhyACheckIsWeak(t *testing.T) {
 
 func TestAnEffortProvesNoMistakenProperty(t *testing.T) {
 	for _, p := range []model.Property{always(hasNo[*purse]), model.Sometimes("p", hasNo[*purse])} {
-		for _, step := range []effort.Kind{effort.Hunting, effort.OnSet, effort.SmallerSearch} {
+		for _, step := range []schedule.Kind{schedule.Hunting, schedule.OnSet, schedule.SmallerSearch} {
 			sys := floored(spending(always(func(v model.View) bool { return coins(v) < 2 }), p))
 			sys.Properties[0].Name = "real"
 			r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork/10, only(step))
@@ -187,7 +187,7 @@ func TestAnEffortProvesNoMistakenProperty(t *testing.T) {
 }
 
 func TestAnEffortNamesAnAbsentRole(t *testing.T) {
-	for step, want := range map[effort.Kind]explorer.Verdict{effort.Hunting: explorer.Incomplete, effort.OnSet: explorer.Holds, effort.SmallerSearch: explorer.Incomplete} {
+	for step, want := range map[schedule.Kind]explorer.Verdict{schedule.Hunting: explorer.Incomplete, schedule.OnSet: explorer.Holds, schedule.SmallerSearch: explorer.Incomplete} {
 		r := spend(t, floored(spending(always(hasNo[auditor]))), explorer.Options{Depth: new(1)}, littleWork/2, only(step))
 		if r.Verdict != want || !hasCaveat(r, explorer.CaveatAbsentRole, "p") || len(r.Effort.Smaller) > 0 {
 			t.Errorf("%s: %s, with %v and the smaller settings %v", step, r.Verdict, r.Caveats, r.Effort.Smaller)
@@ -220,7 +220,7 @@ func TestASetRefutesASometimes(t *testing.T) {
 	} {
 		sys := floored(spending(always(func(v model.View) bool { return coins(v) < 2 }), model.Sometimes("q", c.reached)))
 		sys.Lossy, sys.Budgets = false, nil
-		r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet))
+		r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(schedule.OnSet))
 		if r.Verdict != c.want {
 			t.Errorf("%s: %s, want %s", c.name, r.Verdict, c.want)
 		}
@@ -255,7 +255,7 @@ func TestAssumptionsThatPreventAKindOfFault(t *testing.T) {
 			}
 			wantCaveats(t, r, c.caveats...)
 		}
-		r := spend(t, endless(small), explorer.Options{}, littleWork/5, only(effort.Hunting))
+		r := spend(t, endless(small), explorer.Options{}, littleWork/5, only(schedule.Hunting))
 		if !slices.Equal(r.Unexercised, c.want) {
 			t.Errorf("a sample has %q, want %q", r.Unexercised, c.want)
 		}
@@ -266,17 +266,17 @@ func TestAssumptionsThatPreventAKindOfFault(t *testing.T) {
 func TestASetProvesNothingWithoutTheFaults(t *testing.T) {
 	isUp := func(v model.View) bool { return !v.Crashed(1) }
 	needsIt := withAssumption(floored(spending(always(isUp))), isUp)
-	wantCaveats(t, spend(t, needsIt, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet)), explorer.CaveatPreventedFault)
+	wantCaveats(t, spend(t, needsIt, explorer.Options{Depth: new(1)}, littleWork, only(schedule.OnSet)), explorer.CaveatPreventedFault)
 
 	// This proof does without the assumption, so it covers the crash.
 	sys := withAssumption(floored(spending(always(func(v model.View) bool { return coins(v) < 2 }))), isUp)
-	r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet))
+	r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(schedule.OnSet))
 	if r.Verdict != explorer.Holds || !slices.Contains(r.Effort.AnyNumberOf, "crashes") || r.Caveats != nil {
 		t.Errorf("%s with any number of %q, and the caveats %v", r.Verdict, r.Effort.AnyNumberOf, r.Caveats)
 	}
 
 	sys.Lossy, sys.Budgets = false, nil
-	if r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet)); r.Verdict == explorer.Holds || r.Unexercised == nil {
+	if r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(schedule.OnSet)); r.Verdict == explorer.Holds || r.Unexercised == nil {
 		t.Errorf("%s, with %q", r.Verdict, r.Unexercised)
 	}
 }
@@ -310,7 +310,7 @@ func TestASampleThatHasDoneNothing(t *testing.T) {
 		{endless(ignoring), []string{"no message has changed anything so far"}},
 		{bounded, []string{"the boundary allows no move, because it is false at the start"}},
 	} {
-		r := spend(t, c.sys, explorer.Options{}, littleWork/5, only(effort.Hunting))
+		r := spend(t, c.sys, explorer.Options{}, littleWork/5, only(schedule.Hunting))
 		if r.Verdict != explorer.Incomplete || !slices.Equal(r.Unexercised, c.want) {
 			t.Errorf("%s, with %q; want %q", r.Verdict, r.Unexercised, c.want)
 		}

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/model"
@@ -85,7 +86,7 @@ func (a advisor) addStep(r *Remedy) {
 		f, isWhole := forecaster.Of(step.Setting), step.Setting.IsWhole()
 		amount, memory := math.Ceil(f.Work*withOthers/unit), a.memoryOf(f)
 		isInReach := amount > 0 && amount*unit <= reachOfWork*float64(e.Work) && memory <= reachOfMemory
-		isLikely := f.Most*withOthers <= AimedLimit*amount*unit
+		isLikely := f.Most*withOthers <= schedule.AimedLimit*amount*unit
 		isRefuted := isWhole && a.lead.hasFailedWhole
 		if !isInReach || !isLikely || isRefuted {
 			continue
@@ -106,8 +107,8 @@ func (a advisor) addStep(r *Remedy) {
 func (a advisor) memoryOf(f smaller.Forecast) float64 {
 	e := a.effort
 	var held int64
-	for _, t := range e.loop.turns {
-		if t.kind != Hunting { // how far one has got in the background depends on the workers
+	for _, t := range e.turns {
+		if t.Kind != schedule.Hunting { // how far one has got in the background depends on the workers
 			held += t.memory
 		}
 	}

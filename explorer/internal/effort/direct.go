@@ -2,6 +2,7 @@ package effort
 
 import (
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/agent/direct"
 )
@@ -17,8 +18,8 @@ func (e *Effort) walkDirectly(t *Turn) error {
 		return nil
 	}
 	// Alone, the walks would use up an effort that the memory limit has ended.
-	hunts := e.turnOf(Hunting)
-	haveHuntsEnded := func(*search.Search) bool { return hunts != nil && hunts.isOver }
+	hunts := e.turnOf(schedule.Hunting)
+	haveHuntsEnded := func(*search.Search) bool { return hunts != nil && hunts.IsOver }
 	for n := range uint64(mostProposals) {
 		var proposal *hunt.Proposal
 		task := Task{System: e.System, Properties: e.Properties, Seed: t.Seed<<16 + n, GivesUp: haveHuntsEnded}

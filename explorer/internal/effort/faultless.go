@@ -1,6 +1,7 @@
 package effort
 
 import (
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 )
@@ -17,7 +18,7 @@ func (e *Effort) searchWithoutFaults(t *Turn) error {
 		return nil
 	}
 	properties := SameIn(&sys, e.Properties)
-	s, err := t.Search(Task{System: &sys, Properties: properties, Work: HeadStart.Of(t.Unit)})
+	s, err := t.Search(Task{System: &sys, Properties: properties, Work: schedule.HeadStart.Of(t.Unit)})
 	if err != nil || s.Violated() == "" {
 		return e.Excuse(t, err)
 	}

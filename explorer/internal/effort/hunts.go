@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 )
 
@@ -44,7 +45,7 @@ func (e *Effort) walkLong(t *Turn) error {
 	for n := uint64(0); ; n++ {
 		slot := e.Slot()
 		s, err := t.Search(Task{System: e.System, Properties: e.Properties, Work: t.Unit, Seed: t.Seed<<16 + n, Explore: hunt.Long, tell: e.listener(slot)})
-		goesOn, err := e.endHunt(t, slot, s, err, LongWalks.String())
+		goesOn, err := e.endHunt(t, slot, s, err, schedule.LongWalks.String())
 		if !goesOn {
 			return err
 		}

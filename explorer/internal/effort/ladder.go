@@ -3,6 +3,7 @@ package effort
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
@@ -25,7 +26,6 @@ type Goal struct {
 // pauses, and goes on when its setting is the cheapest again.
 type climber struct {
 	Goal
-	policy
 	effort *Effort
 	turn   *Turn
 	ladder *smaller.Ladder
@@ -68,13 +68,13 @@ func (e *Effort) searchSmaller(t *Turn) error {
 		Counts:     func(smaller.Setting) bool { return true },
 		IsDone:     func() bool { return false },
 	}
-	return e.climb(&climber{Goal: goal, policy: policyOf(e.Aim), turn: t})
+	return e.climb(&climber{Goal: goal, turn: t})
 }
 
 // ProveFix is the strategy that proves a fixed twin in ever larger settings, until its goal is
 // done.
 func (e *Effort) ProveFix(t *Turn, goal Goal) error {
-	return e.climb(&climber{Goal: goal, policy: fixPolicy, turn: t, isFix: true})
+	return e.climb(&climber{Goal: goal, turn: t, isFix: true})
 }
 
 func isProvable(p model.Property) bool { return p.Kind != model.KindSometimes }
@@ -86,7 +86,12 @@ func (e *Effort) holdsWithAllFaults(p model.Property) bool {
 }
 
 func (e *Effort) climb(c *climber) (err error) {
-	c.effort, c.ladder = e, e.Space.Ladder(c.rank)
+	c.effort = e
+	rank := float64(rankForProofs)
+	if c.seeksBugs() {
+		rank = rankForBugs
+	}
+	c.ladder = e.Space.Ladder(rank)
 	e.climbers = append(e.climbers, c)
 	for hasMore := true; hasMore && err == nil && !c.IsDone(); {
 		starts, canChange := c.Starts()
@@ -110,12 +115,8 @@ func (e *Effort) climb(c *climber) (err error) {
 	return err
 }
 
-// precedes reports whether the ladder should get more work than the system itself.
-func (c *climber) precedes() bool {
-	ofWhole := max(c.ofWhole, float64(c.effort.furthest(c.winner).work))
-	isCheaper := c.price < min(1, c.ofAll)*ofWhole
-	return isCheaper && !c.turn.isOver && float64(c.turn.work) < c.ofAll*ofWhole
-}
+// seeksBugs reports whether the smaller settings are searched for more than a proof.
+func (c *climber) seeksBugs() bool { return c.effort.Aim != schedule.AtProof && !c.isFix }
 
 // addWhole tells the ladder how far the system itself was searched.
 func (c *climber) addWhole() {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
@@ -30,17 +31,15 @@ func (r *rung) addViolated(name string) {
 // search goes on with a setting, until it ends or has clearly had more than its forecast.
 func (c *climber) search(on *smaller.Rung, forecast search.Work) error {
 	t, r := c.turn, c.rungOf(on)
-	before := t.work
-	defer func() { r.Spent += int64(t.work - before) }()
+	before := t.Work
+	defer func() { r.Spent += int64(t.Work - before) }()
 	if r.inner == nil {
-		r.inner = t.begin(r.result.System, r.properties, atSmaller)
-		r.inner.giveHeadStart(c.last)
-		r.inner.seeksBugs = c.effort.Aim != AtProof && !c.isFix
+		r.inner = c.begin(r)
 	}
 	inner := r.inner
 	inner.expected = c.winner
 	until := inner.Spent() + max(forecast-search.Work(r.Work), overrun.Of(inner.Spent()), firstTry.Of(t.Unit))
-	hasMore := inner.RunUntil(func() bool { return inner.Spent() >= until || c.IsDone() })
+	hasMore := inner.Run(schedule.Phase{}, func() bool { return inner.Spent() >= until || c.IsDone() })
 	c.liftUnrepeated(r)
 	furthest := inner.furthest(c.winner, c.last)
 	c.setCost(r.Rung, furthest)
@@ -54,6 +53,17 @@ func (c *climber) search(on *smaller.Rung, forecast search.Work) error {
 		return nil
 	}
 	return c.conclude(r)
+}
+
+// begin returns a new effort for a rung.
+func (c *climber) begin(r *rung) *Effort {
+	terms := schedule.ForStrategy(schedule.AtSmaller, c.turn.Unit)
+	terms.HasNotices, terms.SeeksBugs = call.HasNotices(r.result.System), c.seeksBugs()
+	inner := c.turn.begin(r.result.System, r.properties, terms)
+	if last := inner.favourite(c.last); last != nil {
+		last.HasWonLastRung = true
+	}
+	return inner
 }
 
 // rungOf returns the open rung for one of the ladder, which it begins if necessary.
@@ -71,7 +81,7 @@ func (c *climber) rungOf(on *smaller.Rung) *rung {
 // setCost gives a rung the cost of a search. Less than a head start is mostly that of beginning,
 // and its ratios would be noise.
 func (c *climber) setCost(r *smaller.Rung, of win) {
-	r.Work, r.Memory = int64(max(of.work, smallerHeadStart.Of(c.turn.Unit))), of.memory
+	r.Work, r.Memory = int64(max(of.work, schedule.SmallerHeadStart.Of(c.turn.Unit))), of.memory
 }
 
 // furthest returns the cost so far of the first of some methods that still runs, or else of the
@@ -82,32 +92,12 @@ func (e *Effort) furthest(expected ...*method) (most win) {
 			return t.win()
 		}
 	}
-	for _, t := range e.loop.turns {
-		if t.kind.proves() && t.work > most.work {
+	for _, t := range e.turns {
+		if t.Kind.Proves() && t.Work > most.work {
 			most = t.win()
 		}
 	}
 	return most
-}
-
-// giveHeadStart lets a method begin in place of the search breadth first. It can be nil.
-func (e *Effort) giveHeadStart(m *method) {
-	if first := e.favourite(m); first != nil {
-		e.turnOf(BreadthFirst).after = e.HeadStart
-		first.after = 0
-	}
-	isListAhead := m == nil || m.kind == BreadthFirst
-	if !isListAhead || !call.HasNotices(e.System) {
-		return
-	}
-	// With notices, diagrams pay only in large settings. In small ones, a race costs more than the
-	// list, and misleads the forecasts; see part/queue in bench/effort/corpus.
-	for _, t := range e.loop.turns {
-		if t.kind.proves() && t.kind != BreadthFirst {
-			t.earliest = listLead.Of(t.Unit)
-			t.after = max(t.after, t.earliest)
-		}
-	}
 }
 
 // conclude learns from the effort of a rung, which has nothing more to add.
@@ -152,12 +142,13 @@ func (c *climber) measure(r *rung, won win, hasEnded bool) {
 	r.Lacks = len(r.result.LacksFaults) + len(r.result.Unreached)
 	r.result.Winner, r.result.Work, r.result.Memory = won.kind.String(), won.work, won.memory
 	c.last = &won.method
-	least := smallerHeadStart.Of(c.turn.Unit) // a search that needs less may only have begun first
-	if won.kind == BreadthFirst {
+	least := schedule.SmallerHeadStart.Of(c.turn.Unit) // a search that needs less may only have begun first
+	if won.kind == schedule.BreadthFirst {
 		least = leastListed.Of(c.turn.Unit)
 	}
 	if won.work > max(c.most, least) {
 		c.winner, c.most = &won.method, won.work
+		c.turn.KnowsWinner = true
 	}
 }
 

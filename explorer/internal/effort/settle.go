@@ -40,8 +40,7 @@ func (e *Effort) isWorthProving(t *Turn, a *attempt, s *search.Search) (bool, er
 	if a.with.addsPaths() {
 		return false, nil
 	}
-	t.setWeight(ifEndless*t.weight, t.progress())
-	t.isExtra = false // or each endless system would take longer
+	t.SeemsEndless()
 	return true, nil
 }
 

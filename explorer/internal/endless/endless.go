@@ -7,6 +7,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 )
@@ -24,8 +25,7 @@ type Continuation struct {
 	begin   func() (*effort.Session, effort.Question)
 
 	effort *effort.Effort // nil until it has begun
-	unit   search.Work
-	slot   int // of the search
+	slot   int            // of the search
 
 	sweep *effort.Strategy // nil once it has joined the effort
 
@@ -44,7 +44,7 @@ func Watch(s *search.Search, o Options, begin func() (*effort.Session, effort.Qu
 
 // endsSearch implements search.Options.EndsEndless. It gives the effort its share of the work.
 func (c *Continuation) endsSearch() bool {
-	if c.effort == nil && c.search.Work() < effort.HeadStart.Of(effort.Unit) { // most violations are found earlier
+	if c.effort == nil && c.search.Work() < schedule.HeadStart.Of(effort.Unit) { // most violations are found earlier
 		return false
 	}
 	if c.effort == nil {
@@ -59,33 +59,22 @@ func (c *Continuation) endsSearch() bool {
 
 func (c *Continuation) start() {
 	x, q := c.begin()
-	q.HeadStart = 0
-	isSweep := func(s effort.Strategy) bool { return s.Kind == effort.Sweep }
+	q.Terms = q.BesideEndless()
+	isSweep := func(s effort.Strategy) bool { return s.Kind == schedule.Sweep }
 	c.sweep = new(q.Strategies[slices.IndexFunc(q.Strategies, isSweep)])
 	// The messages pile up for these strategies as they do for the search, even if they are skipped.
-	inVain := []effort.Kind{effort.BreadthFirst, effort.WithoutFaults, effort.InOrder, effort.Skipping}
-	inVain = append(inVain, effort.DirectWalks) // they keep each copy of a message by itself
+	inVain := []schedule.Kind{schedule.BreadthFirst, schedule.WithoutFaults, schedule.InOrder, schedule.Skipping}
+	inVain = append(inVain, schedule.DirectWalks) // they keep each copy of a message by itself
 	q.Strategies = slices.DeleteFunc(q.Strategies, func(s effort.Strategy) bool { return slices.Contains(inVain, s.Kind) || isSweep(s) })
-	c.effort, c.unit = x.Begin(q), x.Unit
+	c.effort = x.Begin(q)
 	c.slot = c.effort.Slot()
 }
 
-// spend lets the effort catch up with the search, so that both get about the same work.
+// spend lets the effort catch up with the search.
 func (c *Continuation) spend() {
 	e := c.effort
-	until := c.lead() + c.search.Work()
-	if c.options.Stops {
-		until = c.unit
-	}
-	if c.sweep != nil {
-		until = min(until, c.unit)
-	}
-	hasMore := c.spendUntil(until)
-
-	// The user has asked for no effort, and the sweep calls handlers with impossible pairs, so that
-	// their assertions fire. So it is the last resort.
-	haveOthersFailed := c.hasOpenSafety() && (e.Spent() >= c.unit || !hasMore)
-	if c.sweep != nil && haveOthersFailed {
+	hasMore := c.run(e.Schedule.CatchUp(c.search.Work(), c.options.Stops, c.sweep != nil))
+	if c.sweep != nil && c.hasOpenSafety() && e.Schedule.IsSweepDue(!hasMore) {
 		hasMore = c.spendOnSweep()
 	}
 	if !hasMore || c.options.Stops {
@@ -93,34 +82,32 @@ func (c *Continuation) spend() {
 	}
 }
 
-// lead returns the work by which the effort is ahead of the search.
-func (c *Continuation) lead() search.Work { return effort.EndlessLead.Of(c.unit) }
-
-// spendUntil continues the effort up to a total of work. It reports whether more can decide more.
-func (c *Continuation) spendUntil(total search.Work) (hasMore bool) {
-	e := c.effort
-	isOver := func() bool {
-		// No search can prove liveness in an endless system, so the hunts get only some work for it.
-		isOnlyLiveness := e.Spent() >= c.lead() && !c.hasOpenSafety()
-		return isOnlyLiveness || e.Decision().IsSettled()
-	}
-	hasMore = e.RunUntil(func() bool { return isOver() || e.Spent() >= total })
-	return hasMore && !isOver()
+// run continues the effort with a phase. It reports whether more work can decide more.
+func (c *Continuation) run(p schedule.Phase) (hasMore bool) {
+	hasMore = c.effort.Run(p, c.isDecided)
+	return hasMore && !c.isDecided()
 }
 
-// spendOnSweep gives the sweep an effort of its own. Its result is that of spendUntil.
+// isDecided reports whether more work would be in vain. No search can prove liveness in an endless
+// system, so the hunts get only the lead for it.
+func (c *Continuation) isDecided() bool {
+	e := c.effort
+	isOnlyLiveness := e.Spent() >= schedule.EndlessLead.Of(e.Unit) && !c.hasOpenSafety()
+	return isOnlyLiveness || e.Decision().IsSettled()
+}
+
+// spendOnSweep lets the sweep join the effort. Its result is that of run.
 func (c *Continuation) spendOnSweep() (hasMore bool) {
 	e := c.effort
-	before, until := e.Findings().Proof, e.Spent()+c.unit
-	e.JoinLate(*c.sweep, c.unit)
+	before := e.Findings().Proof
+	e.Join(*c.sweep)
 	c.sweep = nil
-
-	// A proof counts only once the properties have applied in the system itself. So after a proof,
-	// the hunts get the work that the sweep has left.
+	own, afterProof := e.Schedule.LateSweep()
+	e.Run(own, nil)
 	if e.Findings().Proof == before {
-		until = e.Spent()
+		return !c.isDecided()
 	}
-	return c.spendUntil(until)
+	return c.run(afterProof)
 }
 
 // hasOpenSafety reports whether a property is undecided that is not about infinite runs.

@@ -7,6 +7,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 )
@@ -25,8 +26,8 @@ func (c *check) descend(e *effort.Effort, t *effort.Turn, most search.Work) erro
 	defer func() { c.isLowest = true }()
 	d := &descent{check: c, turn: t, isSafe: map[string]bool{}}
 	d.isWanted = func() bool {
-		t.Unpaid = t.Work()
-		return t.Work() < most && !c.hasBestProof(e) && !e.Findings().Fails()
+		t.Unpaid = t.Work
+		return t.Work < most && !c.hasBestProof(e) && !e.Findings().Fails()
 	}
 	for d.limit = effort.FirstDescent.Of(t.Unit); d.isWanted(); d.limit *= 4 {
 		d.hasLackedWork = false
@@ -39,7 +40,7 @@ func (c *check) descend(e *effort.Effort, t *effort.Turn, most search.Work) erro
 			break
 		}
 	}
-	t.Unpaid = t.Work()
+	t.Unpaid = t.Work
 	return nil
 }
 
@@ -146,7 +147,7 @@ func (c *check) try(t *effort.Turn, setting smaller.Setting, script hunt.Script,
 	found, fails := c.failureIn(s, setting)
 	if !fails && wants != nil && err == nil {
 		var a *effort.Answer
-		a, err = t.Ask(&sys, c.checkedIn(c.broken), effort.AtViolation, wants)
+		a, err = t.Ask(&sys, c.checkedIn(c.broken), schedule.AtViolation, wants)
 		if err == nil {
 			found, fails = c.failureIn(a.Shown, setting)
 		}

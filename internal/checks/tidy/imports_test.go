@@ -80,6 +80,8 @@ var inward = []string{
 	"explorer/internal/packed",
 	"explorer/internal/judge",
 	"explorer/internal/store",
+	"explorer/internal/cost",
+	"explorer/internal/schedule",
 	"explorer/internal/search",
 	"explorer/internal/bfs",
 	"explorer/internal/pathsearch",
@@ -167,6 +169,8 @@ var importsOnly = map[string][]string{
 	"internal/textfile":         {"internal/sys/wholefile"},
 	"vet":                       {},
 
+	"explorer/internal/cost":       {},
+	"explorer/internal/schedule":   {"explorer/internal/cost"},
 	"explorer/internal/stateset":   {},
 	"explorer/internal/checkpoint": {"internal/sys/wholefile"},
 	"internal/sys/memory":          {},

@@ -3,7 +3,6 @@ package effort
 import (
 	"context"
 	"errors"
-	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/call"
@@ -51,7 +51,7 @@ func (ticking) Actions() []model.Action[int, int] {
 const testUnit = 1_000_000_000 // so a slice is the work of search.Setup
 
 // working returns a strategy with one search, which calls a function before each of its slices.
-func working(weight float64, after int, slice func(s *search.Search)) Strategy {
+func working(kind schedule.Kind, slice func(s *search.Search)) Strategy {
 	explore := func(s *search.Search) error {
 		for !s.Interrupted() {
 			slice(s)
@@ -59,23 +59,28 @@ func working(weight float64, after int, slice func(s *search.Search)) Strategy {
 		}
 		return nil
 	}
-	return Strategy{Weights: Weights{Anything: weight}, After: after, Run: func(e *Effort, t *Turn) error {
+	return Strategy{Kind: kind, Run: func(e *Effort, t *Turn) error {
 		_, err := t.Search(Task{System: e.System, Explore: explore})
 		return err
 	}}
 }
 
+// With the aim of answer, the first of these kinds has the weight 1 and the head start, and the
+// second has the weight 3.
+const light, heavy = schedule.BreadthFirst, schedule.SmallerSearch
+
 func answer(t *testing.T, slices search.Work, strategies ...Strategy) (*Answer, error) {
 	x := &Session{Ctx: t.Context(), Engine: plainEngine{}, Unit: testUnit}
 	sys := &model.System{Agents: []model.Node{model.Of(ticking{})}}
-	return x.Answer(Question{System: sys, Limit: slices * x.slice(), Strategies: strategies, HeadStart: 4 * x.slice()})
+	terms := schedule.Terms{Aim: schedule.AtViolation, Unit: testUnit, Work: slices * x.slice(), Limit: slices * x.slice(), HeadStart: 4 * x.slice()}
+	return x.Answer(Question{System: sys, Terms: terms, Strategies: strategies})
 }
 
 func TestTheNextSliceGoesToTheLeastWorkForItsWeight(t *testing.T) {
 	orderOf := func(slices search.Work) string {
 		var order strings.Builder
 		named := func(name string) func(*search.Search) { return func(*search.Search) { order.WriteString(name) } }
-		if _, err := answer(t, slices, working(1, 0, named("a")), working(3, 1, named("b")), working(0, 0, named("c"))); err != nil {
+		if _, err := answer(t, slices, working(light, named("a")), working(heavy, named("b"))); err != nil {
 			t.Fatal(err)
 		}
 		return order.String()
@@ -93,8 +98,8 @@ func TestTheNextSliceGoesToTheLeastWorkForItsWeight(t *testing.T) {
 func TestAnErrorEndsAllStrategies(t *testing.T) {
 	broken := errors.New("a handler is not pure")
 	slices := 0
-	failing := Strategy{Weights: Weights{Anything: 1}, After: 1, Run: func(*Effort, *Turn) error { return broken }}
-	if _, err := answer(t, 100, working(1, 0, func(*search.Search) { slices++ }), failing); err != broken || slices > 4 {
+	failing := Strategy{Kind: heavy, Run: func(*Effort, *Turn) error { return broken }}
+	if _, err := answer(t, 100, working(light, func(*search.Search) { slices++ }), failing); err != broken || slices > 4 {
 		t.Errorf("the error is %v, after %d slices of the other strategy", err, slices)
 	}
 }
@@ -110,7 +115,7 @@ func TestTheLargestSearchIsDropped(t *testing.T) {
 			}
 		}
 	}
-	a, err := answer(t, 60, working(1, 0, holding(0, 2<<20)), working(1, 0, holding(1, 3<<20)), working(1, 0, holding(2, 1<<20)))
+	a, err := answer(t, 60, working(light, holding(0, 2<<20)), working(light, holding(1, 3<<20)), working(light, holding(2, 1<<20)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -132,14 +137,14 @@ func TestTheLargestSearchIsDropped(t *testing.T) {
 func TestASearchThatMakesRoomIsNotDropped(t *testing.T) {
 	var hasRoom []bool
 	var isLargestRunning bool
-	asking := working(1, 0, func(s *search.Search) {
+	asking := working(light, func(s *search.Search) {
 		s.StoredBytes = 2 << 20
 		if isLargestRunning && hasRoom == nil {
 			hasFreed := s.MakeRoom()
 			hasRoom = append(hasRoom, hasFreed)
 		}
 	})
-	largest := working(1, 0, func(s *search.Search) {
+	largest := working(light, func(s *search.Search) {
 		s.StoredBytes = 3 << 20
 		isLargestRunning = true
 	})
@@ -162,9 +167,9 @@ func TestASearchThatMakesRoomIsNotDropped(t *testing.T) {
 
 // A hunt in the background needs no work to stop, so that work would depend on the workers.
 func TestTheWorkOfStoppingIsNotSpent(t *testing.T) {
-	slowToStop := Strategy{Weights: Weights{Anything: 1}, Run: func(e *Effort, t *Turn) error {
+	slowToStop := Strategy{Kind: light, Run: func(e *Effort, t *Turn) error {
 		defer t.count(testUnit)
-		return working(1, 0, func(*search.Search) {}).Run(e, t)
+		return working(light, func(*search.Search) {}).Run(e, t)
 	}}
 	a, err := answer(t, 10, slowToStop)
 	if err != nil {
@@ -175,92 +180,12 @@ func TestTheWorkOfStoppingIsNotSpent(t *testing.T) {
 	}
 }
 
-func TestAStrategyReplacesAnother(t *testing.T) {
-	sweeping, resting, other := &Turn{weight: 1}, &Turn{weight: 2}, &Turn{weight: 3}
-	l := loop{[]*Turn{sweeping, resting, other}}
-	check := func(when string, want ...int) {
-		got := map[*Turn]int{}
-		for range 60 {
-			next := l.next()
-			next.work += 600
-			got[next]++
-		}
-		for i, turn := range l.turns {
-			if got[turn] != want[i] {
-				t.Errorf("%s, strategy %d gets %d of 60 slices, want %d", when, i, got[turn], want[i])
-			}
-		}
-	}
-	check("before", 10, 20, 30)
-	giveBack := sweeping.replace(resting)
-	check("meanwhile", 30, 0, 30)
-	giveBack()
-	check("afterwards", 10, 20, 30)
-}
-
-func TestProversGiveToTheWinnerAndHuntsKeepTheirShare(t *testing.T) {
-	got := map[Kind]float64{}
-	var strategies []Strategy
-	for _, kind := range []Kind{BreadthFirst, Hunting, Sweep, OnSet} {
-		s := working(1, 0, func(*search.Search) { got[kind]++ })
-		s.Kind = kind
-		strategies = append(strategies, s)
-	}
-	x := &Session{Ctx: t.Context(), Engine: plainEngine{}, Unit: testUnit}
-	e := x.Begin(Question{System: &model.System{Agents: []model.Node{model.Of(ticking{})}}, Strategies: strategies})
-	e.expected = &method{kind: Sweep}
-	const total = 3200
-	e.RunUntil(func() bool { return e.Spent() >= total*x.slice() })
-	if _, err := e.abandon(); err != nil {
-		t.Fatal(err)
-	}
-	for kind, want := range map[Kind]float64{BreadthFirst: 100, Hunting: 800, Sweep: 2200, OnSet: 100} {
-		if math.Abs(got[kind]-want) > 12 {
-			t.Errorf("%s gets %v of %d slices, want %v", kind, got[kind], total, want)
-		}
-	}
-}
-
 // The winner of a smaller setting can prove the next one before any other search has begun.
 func TestAProofOfAnotherSystemHasASearchForItsAssumptions(t *testing.T) {
 	x := &Session{Ctx: t.Context(), Engine: plainEngine{}, Unit: testUnit}
-	e := x.Alone("").begin(&model.System{Agents: []model.Node{model.Of(ticking{})}}, nil, atSmaller)
+	e := x.Alone("").begin(&model.System{Agents: []model.Node{model.Of(ticking{})}}, nil, schedule.ForStrategy(schedule.AtSmaller, testUnit))
 	e.add(verdict.Findings{Proof: &verdict.Proof{IsOfSystem: true}})
 	if a, err := e.abandon(); err != nil || a.Shown == nil {
 		t.Errorf("there is no search; the error is %v", err)
-	}
-}
-
-// hunting returns a hunt that spends half of its work on handlers, and the strategies beside it.
-// They count their slices.
-func hunting(got map[Kind]float64) (all []Strategy) {
-	for kind, weight := range []float64{BreadthFirst: 1, Hunting: 1, DirectWalks: ofHunts, WithoutFaults: ofHunts} {
-		var turn *Turn
-		s := working(0, 0, func(*search.Search) {
-			got[Kind(kind)]++
-			turn.ofCalls = turn.work / 2
-		})
-		all = append(all, Strategy{Kind: Kind(kind), Weights: always(weight), Run: func(e *Effort, t *Turn) error {
-			turn = t
-			return s.Run(e, t)
-		}})
-	}
-	return all
-}
-
-func TestOnlyHuntsPayForOtherSearchesForViolations(t *testing.T) {
-	for aim, ofHunts := range map[Aim]float64{AtAnything: 200, AtViolation: 400} {
-		got := map[Kind]float64{}
-		x := &Session{Ctx: t.Context(), Engine: plainEngine{}, Unit: testUnit}
-		sys := &model.System{Agents: []model.Node{model.Of(ticking{})}}
-		_, err := x.Answer(Question{System: sys, Aim: aim, Limit: 800 * x.slice(), HeadStart: x.slice(), Strategies: hunting(got)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		for kind, want := range map[Kind]float64{BreadthFirst: 400, Hunting: ofHunts, DirectWalks: 100, WithoutFaults: 100} {
-			if math.Abs(got[kind]-want) > 4 {
-				t.Errorf("aim %d: %s gets %v slices, want %v", aim, kind, got[kind], want)
-			}
-		}
 	}
 }

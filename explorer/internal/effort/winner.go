@@ -1,0 +1,68 @@
+package effort
+
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+)
+
+// This file finds the prover whose method has won in smaller settings, for the schedule.
+
+// method is a search that can prove a system.
+type method struct {
+	kind schedule.Kind
+	with relaxations // of its attempt
+}
+
+// win describes the search that has proved a system.
+type win struct {
+	method
+	work   search.Work
+	memory int64
+}
+
+func (t *Turn) method() method { return method{t.Kind, t.with} }
+
+func (t *Turn) win() win { return win{t.method(), t.Work, t.memory} }
+
+// favourite returns the strategy of a method, or nil if that is over. The method can be nil.
+func (e *Effort) favourite(m *method) (found *Turn) {
+	for _, t := range e.turns {
+		if m == nil || t.IsOver || t.Kind != m.kind {
+			continue
+		}
+		if found == nil || t.method() == *m {
+			found = t
+		}
+	}
+	return found
+}
+
+// lead returns the ladder that decides where the work goes, or nil.
+func (e *Effort) lead() *climber {
+	for _, c := range slices.Backward(e.climbers) {
+		if !c.IsDone() {
+			return c
+		}
+	}
+	return nil
+}
+
+// facts returns what the schedule needs for the next slice, and brings the accounts up to date.
+func (e *Effort) facts() schedule.Facts {
+	for _, t := range e.turns {
+		t.IsNeeded = t.IsNeeded || (t.isNeeded != nil && t.isNeeded(e))
+	}
+	f := schedule.Facts{Fails: e.found.Fails()}
+	expected := e.expected
+	if lead := e.lead(); lead != nil {
+		expected = lead.winner
+		ofWhole := max(lead.ofWhole, float64(e.furthest(lead.winner).work))
+		f.Ladder = &schedule.Ladder{Account: &lead.turn.Account, IsOfFix: lead.isFix, Price: lead.price, OfWhole: ofWhole}
+	}
+	if winner := e.favourite(expected); winner != nil {
+		f.Winner = &winner.Account
+	}
+	return f
+}

@@ -1,0 +1,158 @@
+package schedule
+
+import (
+	"iter"
+
+	"github.com/caulk-go/caulk/explorer/internal/cost"
+)
+
+// Phase is a part of an effort, in which some strategies run up to a limit. The zero value is for
+// all strategies, and has no limit.
+type Phase struct {
+	includes func(*Account) bool // nil: all
+
+	limit    cost.Work
+	hasLimit bool
+	counted  *Account // the limit is for its work; nil: for that of the effort
+
+	IsSample bool // the phase is needless once the verdict is final
+}
+
+func (p Phase) has(a *Account) bool { return p.includes == nil || p.includes(a) }
+
+// Until returns a phase for all strategies, which ends when the effort has done some work.
+func Until(limit cost.Work) Phase { return Phase{limit: limit, hasLimit: true} }
+
+// alone returns a phase for one strategy, which ends when that strategy has done some work.
+func alone(a *Account, limit cost.Work) Phase {
+	p := Until(limit)
+	p.includes = func(other *Account) bool { return other == a }
+	p.counted = a
+	return p
+}
+
+// HasReached reports whether a phase is at its limit. unpaid is the work that another effort pays for.
+func (s *Schedule) HasReached(p Phase, unpaid cost.Work) bool {
+	if p.counted != nil {
+		return p.counted.Work >= p.limit
+	}
+	return p.hasLimit && s.Spent()-unpaid >= p.limit
+}
+
+// Phases yields the phases of an ordinary effort. Each depends on the work in the earlier ones.
+//
+// A strategy that has not paid off must not cost a result that the others would have had without
+// it. So they get some work back at the end.
+func (s *Schedule) Phases() iter.Seq[Phase] {
+	return func(yield func(Phase) bool) {
+		if !yield(Until(s.Limit)) {
+			return
+		}
+		if s.Aim == AtNoViolation {
+			yield(s.enoughHunts(s.Work))
+			return
+		}
+		if !yield(s.refundOfDiagrams()) {
+			return
+		}
+		// A test that wants a violation can rely on a hunt that needs nearly all of its allowance.
+		if hunts := s.find(Hunting); hunts != nil && s.Aim == AtViolation && s.Limit > s.Work {
+			yield(s.huntsUpTo(hunts.paid()))
+		}
+	}
+}
+
+// refundOfDiagrams gives the others the work of an unfinished diagram of queues or of all runs, which
+// can be much slower than a list. A system that seems endless gets none, or each would take longer.
+func (s *Schedule) refundOfDiagrams() Phase {
+	p := Until(s.Limit)
+	refunded := map[*Account]bool{}
+	for _, a := range s.accounts {
+		if (a.Kind == Skipping || a.Kind == InOrder) && !a.IsOver && !a.seemsEndless {
+			p.limit += a.Work - a.received
+			refunded[a] = true
+		}
+	}
+	p.includes = func(a *Account) bool { return !refunded[a] }
+	return p
+}
+
+// enoughHunts lets the hunts go on until they have had two thirds of some work. A test that wants no
+// violation passes by missing one, so the attempts at a proof must not take that from them.
+func (s *Schedule) enoughHunts(work cost.Work) Phase {
+	const rest cost.Part = 3
+	return s.huntsUpTo(work - rest.Of(work))
+}
+
+func (s *Schedule) huntsUpTo(work cost.Work) Phase {
+	hunts := s.find(Hunting)
+	if hunts == nil {
+		return Until(0)
+	}
+	s.owedToHunts = work
+	p := alone(hunts, work)
+	p.IsSample = true
+	return p
+}
+
+// IsCutShort reports whether strategies have ended before their work was done: all, or the hunts in
+// a phase of their own.
+func (s *Schedule) IsCutShort() bool {
+	hunts := s.find(Hunting)
+	return s.nextOwner(Phase{}) == nil || (hunts != nil && hunts.IsOver && hunts.Work < s.owedToHunts)
+}
+
+// Extensions returns the phases with which the effort of a fixed twin begins. The first has its
+// work. Each further one adds as much, and is for a fix that has no proof in any setting yet.
+func (s *Schedule) Extensions() []Phase {
+	phases := []Phase{Until(s.Work)}
+	for limit := 2 * s.Work; limit <= s.Limit; limit += s.Work {
+		phases = append(phases, Until(limit))
+	}
+	return phases
+}
+
+// WholeProof returns the phase that gives the rest of a fixed twin's allowance to the provers of the
+// whole setting.
+func (s *Schedule) WholeProof() Phase {
+	p := Until(s.Limit)
+	p.includes = func(a *Account) bool { return a.Kind.Proves() }
+	return p
+}
+
+// SampleOfFix returns the last phase of a fixed twin. It is that of a test which wants no violation,
+// for the work that the proofs in smaller settings have left, or at least for a third.
+func (s *Schedule) SampleOfFix() Phase {
+	const least cost.Part = 3
+	left := s.Work
+	if ladder := s.find(SmallerFixes); ladder != nil {
+		left -= ladder.Work
+	}
+	return s.enoughHunts(max(left, least.Of(s.Work)))
+}
+
+// EndlessLead is the part of an effort of 1 by which an effort is ahead of the endless search beside
+// it. Most proofs on a set need less.
+const EndlessLead cost.Part = 3
+
+// CatchUp returns the phase in which an effort catches up with the endless search beside it, so that
+// both get about the same work. If that search stops, the effort gets a unit. It also pauses there
+// for the sweep; see IsSweepDue.
+func (s *Schedule) CatchUp(ofSearch cost.Work, searchStops, awaitsSweep bool) Phase {
+	limit := EndlessLead.Of(s.Unit) + ofSearch
+	if searchStops || (awaitsSweep && limit > s.Unit) {
+		limit = s.Unit
+	}
+	return Until(limit)
+}
+
+// LateSweep returns the phases after a sweep has joined an effort beside an endless search. The sweep
+// gets a unit of its own. A proof counts only once the properties have applied in the system itself,
+// so after a proof, all strategies get what the sweep has left.
+func (s *Schedule) LateSweep() (own, afterProof Phase) {
+	own, afterProof = Until(0), Until(s.Spent()+s.Unit)
+	if sweep := s.find(Sweep); sweep != nil {
+		own = alone(sweep, s.Unit)
+	}
+	return own, afterProof
+}

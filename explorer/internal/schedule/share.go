@@ -1,0 +1,83 @@
+package schedule
+
+import "github.com/caulk-go/caulk/explorer/internal/cost"
+
+// weights contains the share of the work that a strategy gets, relative to the others, before any
+// is given away. With 0, it does not run.
+type weights struct {
+	anything, proof, violation, noViolation, smaller float64 // by Aim
+
+	stable float64 // for every Aim
+}
+
+var weightsByKind = map[Kind]weights{
+	BreadthFirst:    {anything: 4, proof: 4, violation: 1, noViolation: 2, smaller: 1, stable: 8},
+	Hunting:         {anything: 6, proof: 1, violation: 12, noViolation: 8, smaller: 0.1, stable: 6},
+	LongWalks:       {anything: 0.25, proof: 0.1, violation: 0.5, noViolation: 0.25, smaller: 0.01, stable: 0.25},
+	DirectWalks:     {anything: ofHunts, proof: ofHunts, violation: ofHunts, noViolation: ofHunts},
+	WithoutFaults:   {anything: ofHunts, violation: ofHunts, noViolation: ofHunts},
+	SymbolicSearch:  {anything: 3, proof: 4, violation: 1, noViolation: 4, smaller: 1},
+	Skipping:        {anything: 3, proof: 8, violation: 0.5, noViolation: 3, smaller: 1},
+	InOrder:         {anything: 3, proof: 8, violation: 0.5, noViolation: 3, smaller: 1},
+	Sweep:           {anything: 4, proof: 3, violation: 0.5, noViolation: 2, smaller: 1},
+	OnSet:           {anything: 4, proof: 4, violation: 1, noViolation: 2, smaller: 1},
+	SmallerSearch:   {anything: 4, proof: 6, violation: 3, noViolation: 2.5, stable: 2},
+	OtherTwin:       always(1),
+	SmallerFailures: always(8),
+	SmallerFixes:    always(12),
+}
+
+// ofHunts is the weight of a strategy that runs in the slices which the hunts give it.
+const ofHunts = 1e-9
+
+// ofFurtherSymbolic contains the weights of each symbolic search but the first.
+var ofFurtherSymbolic = weights{anything: 2, proof: 2, violation: 1, noViolation: 2, smaller: 1}
+
+func always(w float64) weights {
+	return weights{anything: w, proof: w, violation: w, noViolation: w, smaller: w, stable: w}
+}
+
+// weightOf returns the first weight of a strategy, and whether it runs at all.
+func (s *Schedule) weightOf(a *Account) (weight float64, isUsed bool) {
+	w := weightsByKind[a.Kind]
+	if a.Variant != MostRelaxed {
+		w = ofFurtherSymbolic
+	}
+	weight = [...]float64{AtAnything: w.anything, AtProof: w.proof, AtViolation: w.violation, AtNoViolation: w.noViolation, AtSmaller: w.smaller}[s.Aim]
+	if s.IsStable {
+		weight = w.stable
+	}
+	return weight, weight > 0
+}
+
+// progress returns the work for its weight, by which the strategies are kept level.
+func (a *Account) progress() float64 { return float64(a.paid()+a.waited) / a.weight }
+
+func (a *Account) setWeight(weight, progress float64) {
+	a.weight = weight
+	a.waited = cost.Work(progress*weight) - a.paid()
+}
+
+// Waits reports that the strategy has nothing to do in a slice of some work.
+func (a *Account) Waits(work cost.Work) { a.waited += work }
+
+// SeemsEndless reports that the last system which a prover can try seems to be infinite. That is
+// only a guess, so the prover keeps a quarter of its weight.
+func (a *Account) SeemsEndless() {
+	a.setWeight(a.weight/4, a.progress())
+	a.seemsEndless = true
+}
+
+// HasClosedTable reports that a sweep has all steps of the system that a symbolic search is
+// searching, too. The sweep then has the weight of both, until it calls hasEnded. Neither catches up
+// on the time between.
+func (a *Account) HasClosedTable(symbolic *Account) (hasEnded func()) {
+	own := a.weight
+	a.setWeight(own+symbolic.weight, a.progress())
+	symbolic.isResting = true
+	return func() {
+		a.setWeight(own, a.progress())
+		symbolic.setWeight(symbolic.weight, max(symbolic.progress(), a.progress()))
+		symbolic.isResting = false
+	}
+}

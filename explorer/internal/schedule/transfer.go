@@ -1,0 +1,67 @@
+package schedule
+
+import "github.com/caulk-go/caulk/explorer/internal/cost"
+
+// Fixed weights dilute the one search that can finish. So once a search has won in a smaller
+// setting, the other provers give most of their slices away: to that search, or to the ladder while
+// a smaller setting is cheaper. Hunts give only to other searches for violations.
+
+// receiverOf returns the strategy that gets the next slice of another, which can be the same.
+func (s *Schedule) receiverOf(owner *Account, p Phase, f Facts) *Account {
+	if owner.Kind == Hunting {
+		return s.receiverOfHunts(owner)
+	}
+	to := f.Winner
+	if l := f.Ladder; l != nil && p.has(l.Account) && s.precedesSystem(l) {
+		to = l.Account
+	}
+	if to == nil || s.IsStable || f.Fails || !s.canGive(owner) || s.hasGivenEnough(owner) || scalesBetter(owner, to) {
+		return owner
+	}
+	return to
+}
+
+// precedesSystem reports whether a ladder should get more work than the system itself: its setting
+// is cheaper, and it has had less than a multiple of the forecast for the system.
+func (s *Schedule) precedesSystem(l *Ladder) bool {
+	multiple := 2.0
+	if s.Aim == AtProof && !l.IsOfFix { // only the system itself can pass such a test
+		multiple = 0.2
+	}
+	isCheaper := l.Price < min(1, multiple)*l.OfWhole
+	return isCheaper && !l.IsOver && float64(l.Work) < multiple*l.OfWhole
+}
+
+// canGive reports whether a strategy has no other job than a proof that another can make.
+func (s *Schedule) canGive(a *Account) bool {
+	return a.KnowsWinner || (a.Kind.Proves() && (a.Kind != BreadthFirst || !s.SeeksBugs))
+}
+
+// hasGivenEnough reports whether a strategy should use its next slice itself. It keeps its first
+// work, so that it can win a small setting, and then an eighth.
+func (s *Schedule) hasGivenEnough(a *Account) bool {
+	const first, kept cost.Part = 200, 8
+	own := a.Work - a.received - first.Of(s.Unit)
+	return a.given+own >= own*cost.Work(kept)
+}
+
+// scalesBetter reports whether a prover keeps its slices from a winner. A sweep must first close its
+// table. So it loses small settings to the symbolic search, and can still be the only one that
+// proves a large one.
+func scalesBetter(a, winner *Account) bool { return a.Kind == Sweep && winner.Kind == SymbolicSearch }
+
+// receiverOfHunts returns the strategy that gets the next slice of the hunts. The search without
+// faults and the direct walks have no other slices, so they cost no proof.
+func (s *Schedule) receiverOfHunts(hunts *Account) *Account {
+	const faultless cost.Part = 4
+	isBelow := func(a *Account, work cost.Work) bool { return a != nil && !a.IsOver && a.Work < work }
+	if a := s.find(WithoutFaults); isBelow(a, faultless.Of(hunts.paid())) {
+		return a
+	}
+	// Where the table of the hunts answers nearly everything, a walk would only repeat its calls,
+	// which can be slow. So the walks get as much work as the hunts have spent on filling it.
+	if a := s.find(DirectWalks); isBelow(a, hunts.OfCalls) {
+		return a
+	}
+	return hunts
+}
