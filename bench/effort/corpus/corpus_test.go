@@ -37,6 +37,10 @@ func TestALostResultFailsTheCheck(t *testing.T) {
 	proved := row{name: "a", seed: 3, passes: true, result: "holds      0.27"}
 	sampled := row{name: "a", seed: 3, passes: true, result: "incomplete 1.01"}
 	failed := row{name: "a", seed: 3}
+	withoutColumns := row{name: "a", seed: 3, passes: true}
+	whole := row{name: "a", seed: 3, passes: true, result: "whole      1.20"}
+	smaller := row{name: "a", seed: 3, passes: true, result: "smaller    3.10"}
+	wholeButRed := row{name: "a", seed: 3, result: "whole      1.20"}
 	for _, c := range []struct {
 		was, now row
 		says     string
@@ -46,12 +50,30 @@ func TestALostResultFailsTheCheck(t *testing.T) {
 		{proved, sampled, "-child a -seed 3"},
 		{sampled, failed, "-child a -seed 3"},
 		{failed, failed, "no passing run"},
+		{withoutColumns, smaller, "<nil>"},
+		{smaller, whole, "<nil>"},
+		{whole, smaller, "-child a -seed 3"},
+		{whole, wholeButRed, "-child a -seed 3"},
+		{wholeButRed, wholeButRed, "<nil>"},
+		{wholeButRed, smaller, "-child a -seed 3"},
 	} {
 		run := func(string, uint64) (row, error) { return c.now, nil }
 		err := check(fmt.Sprintf("The method.\n\n%s\n", c.was), regexp.MustCompile(""), run)
 		if !strings.Contains(fmt.Sprint(err), c.says) {
 			t.Errorf("from %q to %q: the error is %v, want %s", c.was, c.now, err, c.says)
 		}
+	}
+}
+
+func TestTheSummaryHasALineForEachGroup(t *testing.T) {
+	got := summary([]row{
+		{name: "twins/a", seconds: 4},
+		{name: "recall/x/a", passes: true, seconds: 1},
+		{name: "recall/x/b", seconds: 2},
+	})
+	want := "recall/x          1 of 2 pass, in 3 CPU s\ntwins             0 of 1 pass, in 4 CPU s\n1 of 3 pass, in 7 CPU s"
+	if got != want {
+		t.Errorf("the summary is\n%s\nwant\n%s", got, want)
 	}
 }
 

@@ -4,9 +4,11 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/bench/effort/corpus/chainlog"
+	"github.com/caulk-go/caulk/bench/effort/corpus/isr"
 	"github.com/caulk-go/caulk/bench/effort/corpus/shardmove"
 	"github.com/caulk-go/caulk/bench/effort/queue"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/scenario"
 )
 
@@ -41,5 +43,18 @@ func mistaken() map[string]explorer.Twin {
 	for _, m := range shardmove.Mistakes {
 		all["shardmove/"+string(m)] = explorer.Twin{System: shardmove.System(m)}
 	}
+	for _, a := range natural() {
+		all["natural/"+a.Name] = variant(a, 0)
+	}
+	addMistakes(all, "isr", isr.Algorithm, isr.Mistakes)
+	all["isr/move-ends-on-added"] = with(isr.Algorithm, map[string]int{"mistake": int(isr.MoveEndsOnAdded), "move": 1})
 	return all
+}
+
+// addMistakes adds a row for each mistake of a design. The names are those of the values 1, 2 and so on
+// of its parameter "mistake".
+func addMistakes(all map[string]explorer.Twin, design string, a *model.Algorithm, names []string) {
+	for i, name := range names {
+		all[design+"/"+name] = with(a, map[string]int{"mistake": i + 1})
+	}
 }

@@ -4,7 +4,10 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"maps"
+	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -19,7 +22,7 @@ type row struct {
 	seed    uint64
 	passes  bool
 	seconds float64
-	result  string // the line of printResult; empty for twins
+	result  string // what the child has printed after resultPrefix; it can be empty
 }
 
 func (r row) String() string {
@@ -30,7 +33,10 @@ func (r row) String() string {
 	return strings.TrimSpace(fmt.Sprintf("%-32s seed %d  %-6s %5.1f s  %s", r.name, r.seed, outcome, r.seconds, r.result))
 }
 
-func (r row) isProved() bool { return strings.HasPrefix(r.result, string(explorer.Holds)) }
+// isProved reports whether the system, or the fix of twins, is proved in its whole setting.
+func (r row) isProved() bool {
+	return strings.HasPrefix(r.result, string(explorer.Holds)) || strings.HasPrefix(r.result, string(provedWhole))
+}
 
 // needsAllowance reports whether a test passes only because its aim lets it go on to three times
 // its effort. factor is that of the flag -effort.
@@ -41,6 +47,30 @@ func (r row) needsAllowance(factor int) bool {
 	kind, _, _ := strings.Cut(r.name, "/")
 	isAimed := kind == "holds" || kind == "violated" || kind == "smaller"
 	return err == nil && r.passes && isAimed && work > float64(factor*max(1, largerEfforts[r.name]))
+}
+
+// summary returns a line for each group of rows, which is their name up to its last slash, and one for all.
+func summary(rows []row) string {
+	groups := map[string][]row{}
+	for _, r := range rows {
+		groups[path.Dir(r.name)] = append(groups[path.Dir(r.name)], r)
+	}
+	var text strings.Builder
+	for _, name := range slices.Sorted(maps.Keys(groups)) {
+		fmt.Fprintf(&text, "%-17s %s\n", name, total(groups[name]))
+	}
+	return text.String() + total(rows)
+}
+
+func total(rows []row) string {
+	passes, seconds := 0, 0.0
+	for _, r := range rows {
+		seconds += r.seconds
+		if r.passes {
+			passes++
+		}
+	}
+	return fmt.Sprintf("%d of %d pass, in %.0f CPU s", passes, len(rows), seconds)
 }
 
 // parseRows reads a record. Its first paragraph is for people.
@@ -61,8 +91,8 @@ func parseRows(record string) (rows []row, err error) {
 	return rows, nil
 }
 
-// check repeats the selected runs that pass in a record. It returns an error if one fails now, or
-// has lost its proof.
+// check repeats the selected runs that pass or have a proof in a record. It returns an error if one
+// has lost either. Strict twins can fail although their fix is proved.
 func check(record string, selects *regexp.Regexp, run func(name string, seed uint64) (row, error)) error {
 	rows, err := parseRows(record)
 	if err != nil {
@@ -71,7 +101,8 @@ func check(record string, selects *regexp.Regexp, run func(name string, seed uin
 	var lost []string
 	runs := 0
 	for _, was := range rows {
-		if !was.passes || !selects.MatchString(was.name) {
+		hasResult := was.passes || was.isProved()
+		if !hasResult || !selects.MatchString(was.name) {
 			continue
 		}
 		now, err := run(was.name, was.seed)
@@ -80,7 +111,8 @@ func check(record string, selects *regexp.Regexp, run func(name string, seed uin
 		}
 		runs++
 		lacksProof := was.isProved() && !now.isProved()
-		if !now.passes || lacksProof {
+		hasTurnedRed := was.passes && !now.passes
+		if hasTurnedRed || lacksProof {
 			lost = append(lost, fmt.Sprintf("-child %s -seed %d", was.name, was.seed))
 		}
 	}

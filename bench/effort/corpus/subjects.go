@@ -12,12 +12,16 @@ import (
 	"github.com/caulk-go/caulk/bench/effort/corpus/handoff"
 	"github.com/caulk-go/caulk/bench/effort/corpus/hotstuff"
 	"github.com/caulk-go/caulk/bench/effort/corpus/ibft"
+	"github.com/caulk-go/caulk/bench/effort/corpus/isr"
+	"github.com/caulk-go/caulk/bench/effort/corpus/joint"
 	"github.com/caulk-go/caulk/bench/effort/corpus/mesh"
 	"github.com/caulk-go/caulk/bench/effort/corpus/nonvoter"
 	"github.com/caulk-go/caulk/bench/effort/corpus/oneballot"
 	"github.com/caulk-go/caulk/bench/effort/corpus/preupgrade"
+	"github.com/caulk-go/caulk/bench/effort/corpus/rebalance"
 	"github.com/caulk-go/caulk/bench/effort/corpus/reconfig"
 	"github.com/caulk-go/caulk/bench/effort/corpus/sequencer"
+	"github.com/caulk-go/caulk/bench/effort/corpus/snapshot"
 	"github.com/caulk-go/caulk/bench/effort/corpus/staging"
 	"github.com/caulk-go/caulk/bench/effort/corpus/standby"
 	"github.com/caulk-go/caulk/bench/effort/corpus/timetravel"
@@ -55,6 +59,9 @@ func cases() map[string]scenario.Case {
 	add := func(prefix string, want scenario.Want, systems map[string]explorer.Twin) {
 		for name, s := range systems { //tidy:unordered it fills a map
 			o := explorer.Options{Algorithm: s.Algorithm, Shift: needsShift(s.Algorithm), Effort: largerEfforts[prefix+name]}
+			if s.Algorithm == isr.Algorithm { // its liveness needs another network
+				o.Properties = isr.Safety
+			}
 			all[prefix+name] = scenario.Case{Name: name, System: s.System, Options: o, Want: want}
 		}
 	}
@@ -91,6 +98,8 @@ func correct() map[string]explorer.Twin {
 	sys := &fiveServers.System
 	sys.Restart, sys.Crash = sys.Persistent(), sys.Population()
 	sys.Budgets = map[model.Budget]int{model.Restarts: 2, model.Crashes: 1, model.Partitions: 1}
+	smallISR := with(isr.Algorithm, map[string]int{"producers": 1, "versions": 3})
+	smallISR.System.Budgets[model.Restarts] = 0
 	return map[string]explorer.Twin{
 		"abd":        withFaults(included("abd", model.Config{})),
 		"alllogs":    {System: allLogs(8)},
@@ -105,6 +114,7 @@ func correct() map[string]explorer.Twin {
 		"election4":  included("election", model.Config{Agents: 4}),
 		"fencing3":   {System: fencing.System(true, 3, 2)},
 		"ibft":       variant(&ibft.Algorithm, 1),
+		"isr-small":  smallISR,
 		"leaseread5": included("leaseread", model.Config{Agents: 5}),
 		"mark7":      withFaults(included("mark7", model.Config{})),
 		"master":     withFaults(included("master", model.Config{})),
@@ -175,6 +185,7 @@ func broken() map[string]explorer.Twin {
 func unproved() map[string]explorer.Twin {
 	return map[string]explorer.Twin{
 		"dbft":      variant(&dbft.Algorithm, 1),
+		"isr":       with(isr.Algorithm, nil),
 		"nonvoter":  variant(&nonvoter.Algorithm, 1),
 		"prevote":   variant(&prevote.Algorithm, 1),
 		"staleisr1": {System: staleisr.System(true, 3, 1, 1)},
@@ -219,7 +230,15 @@ func pairs() map[string]scenario.Twins {
 	} {
 		add(name, explorer.Twin{System: system(false)}, explorer.Twin{System: system(true)}, "")
 	}
+	for _, a := range natural() {
+		all["twins/"+a.Name] = scenario.Twins{Name: a.Name, Broken: variant(a, 0), Fixed: variant(a, 1), MustProve: true, Strict: true}
+	}
 	return all
+}
+
+// natural returns models of public bug reports that have their neighbouring features and the usual faults.
+func natural() []*model.Algorithm {
+	return []*model.Algorithm{joint.Algorithm, rebalance.Algorithm, snapshot.Algorithm}
 }
 
 // needsShift reports whether the terms of an algorithm grow for ever. It can be nil.
