@@ -95,9 +95,14 @@ func (s *Schedule) Join(a *Account) (hasJoined bool) {
 }
 
 // Spent returns the work of all strategies.
-func (s *Schedule) Spent() (work cost.Work) {
+func (s *Schedule) Spent() cost.Work { return s.spentBy(Phase{}) }
+
+// spentBy returns the work that the strategies of a phase have done, in any phase.
+func (s *Schedule) spentBy(p Phase) (work cost.Work) {
 	for _, a := range s.accounts {
-		work += a.Work
+		if p.has(a) {
+			work += a.Work
+		}
 	}
 	return work
 }
@@ -119,7 +124,7 @@ func (s *Schedule) Next(p Phase, f Facts) (Slice, bool) {
 // nextOwner returns the strategy with the least work for its weight, or nil if all are over. One
 // that is not yet due comes only if there is no other.
 func (s *Schedule) nextOwner(p Phase) (best *Account) {
-	spent := s.Spent()
+	spent := s.spentBy(p)
 	var bestDue cost.Work
 	for _, a := range s.accounts {
 		if a.IsOver || !p.has(a) {

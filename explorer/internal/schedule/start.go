@@ -8,7 +8,7 @@ const (
 	SmallerHeadStart cost.Part = 400 // in the effort of a strategy
 )
 
-// startOf returns the work of all strategies before which one waits.
+// startOf returns the work of the strategies of a phase before which one waits.
 func (s *Schedule) startOf(a *Account) cost.Work {
 	if a.isResting {
 		return cost.Unlimited
