@@ -156,14 +156,17 @@ func (w *Walker) mustTimersWait() bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(w.now.notices, w.now.hasMessages)
+	// A message behind a notice is as fast as any other, unless its receiver may refuse it.
+	return slices.ContainsFunc(w.now.notices, func(l link) bool {
+		return w.now.hasMessages(l) && !w.sys.Node(l.to).CanRefuse()
+	})
 }
 
 // makeFault tries one source of each kind of fault, until one has a move.
 func (w *Walker) makeFault() (hasMoved bool) {
 	w.rng.Shuffle(len(w.faults), func(i, j int) { w.faults[i], w.faults[j] = w.faults[j], w.faults[i] })
 	for _, k := range w.faults {
-		w.listFaults(k)
+		w.listFaults(k, w.drawSignal)
 		if len(w.sources) == 0 {
 			continue
 		}
@@ -176,8 +179,9 @@ func (w *Walker) makeFault() (hasMoved bool) {
 	return false
 }
 
-// listFaults lists the sources of a kind of fault.
-func (w *Walker) listFaults(k model.MoveKind) {
+// listFaults lists the sources of a kind of fault. addSignals adds the sources that have a connection
+// in place of a message.
+func (w *Walker) listFaults(k model.MoveKind, addSignals func(model.MoveKind)) {
 	w.sources = w.sources[:0]
 	switch {
 	case k.Global():
@@ -187,7 +191,7 @@ func (w *Walker) listFaults(k model.MoveKind) {
 		for i := range w.heads {
 			w.sources = append(w.sources, source{kind: k, link: w.now.network[i].link, message: i, pace: usual})
 		}
-		w.listSignals(k)
+		addSignals(k)
 	case k.IsAction():
 		for i := range w.actions {
 			w.addSource(k, w.actions[i].agent, i, usual)
@@ -212,24 +216,36 @@ func (w *Walker) listCuts(k model.MoveKind) {
 	}
 }
 
-// listSignals lists the sources of a kind of fault on one random connection, in place of a message.
-// With all of them, most faults would hit connections that nobody uses.
-func (w *Walker) listSignals(k model.MoveKind) {
+// drawSignal lists a source of a kind of fault on one random connection. With all connections, most
+// faults would hit one that nobody uses.
+func (w *Walker) drawSignal(k model.MoveKind) {
 	if len(w.listeners) == 0 {
 		return
 	}
 	l := link{oneOf(w, w.ids...), oneOf(w, w.listeners...)}
-	from := source{kind: k, link: l, message: noMessage, pace: usual}
+	signals := w.signalsOf(l)
+	switch {
+	case len(signals) == 1:
+		w.addSignal(k, l, signals[0])
+	case len(signals) > 1:
+		w.addSignal(k, l, oneOf(w, signals...))
+	}
+}
+
+func (w *Walker) addSignal(k model.MoveKind, l link, s connection.Signal) {
+	w.sources = append(w.sources, source{kind: k, signal: s, link: l, message: noMessage, pace: usual})
+}
+
+// signalsOf returns the signals that stand for a connection in its faults.
+func (w *Walker) signalsOf(l link) []connection.Signal {
 	hasNotice, hasMessages := w.now.hasNotice(l), w.now.hasMessages(l)
 	switch {
 	case hasNotice && hasMessages:
-		from.signal = oneOf(w, connection.Notice, connection.Held)
+		return []connection.Signal{connection.Notice, connection.Held}
 	case hasNotice:
-		from.signal = connection.Notice
+		return []connection.Signal{connection.Notice}
 	case !hasMessages && l.from != l.to && w.listens(l.to) && w.isConnected(l.to, l.from):
-		from.signal = connection.Idle
-	default:
-		return
+		return []connection.Signal{connection.Idle}
 	}
-	w.sources = append(w.sources, from)
+	return nil
 }
