@@ -49,11 +49,10 @@ func (c *checker) sample(seed uint64) (f *finding, err error) {
 	s := &sampler{checker: c, pairs: map[[2]*transition]bool{}}
 	c.coverage.ofOthers = map[string]bool{}
 	err = call.Watched(call.DefaultLimit, func(watch *call.Watch) (err error) {
-		s.walker, err = direct.New(c.sys, c.sys.AllProperties(), seed, watch)
+		s.walker, err = direct.New(c.sys, c.sys.AllProperties(), watch, direct.Options{Seed: seed, Guide: s})
 		if err != nil {
 			return err
 		}
-		s.walker.Guide = s
 		for f == nil && err == nil && !s.isDone() {
 			s.walk()
 			f, err = s.judgeWalk()
@@ -106,8 +105,8 @@ func (s *sampler) goesInCircles() bool {
 }
 
 func (s *sampler) catchUp() {
-	for _, m := range s.walker.Moves[s.known:] {
-		s.add(m)
+	for _, n := range s.walker.Moves[s.known:] {
+		s.add(s.walker.Move(n))
 	}
 	s.known = len(s.walker.Moves)
 }

@@ -50,7 +50,7 @@ func (w *Walker) moveOf(from *source) model.Move {
 	m := model.Move{Kind: from.kind, From: from.from, To: from.to}
 	switch {
 	case from.message != noMessage:
-		m.Body = w.now.network[from.message].body
+		m.Body = w.decoded(w.now.network[from.message].body)
 	case from.kind.OfMessage():
 		m.Body = from.signal
 	case from.kind.IsAction():

@@ -101,7 +101,7 @@ func (w *Walker) listOwn() {
 		}
 	}
 	for _, id := range w.ids {
-		if s.locals[id-1].Down {
+		if s.locals[id-1].isDown {
 			w.addSource(model.Recover, id, 0, w.variant.ofRecovery)
 		}
 	}
@@ -138,9 +138,9 @@ func (w *Walker) heads(yield func(int) bool) {
 func (w *Walker) arrivalOf(m *posted) (_ model.MoveKind, canArrive bool) {
 	receiver := &w.now.locals[m.to-1]
 	switch {
-	case receiver.Crashed || m.idleIn == w.idleness.epochs[m.to-1]:
+	case receiver.isCrashed || m.idleIn == w.idleness.epochs[m.to-1]:
 		return 0, false
-	case receiver.Down:
+	case receiver.isDown:
 		return model.Miss, model.Miss.Concerns(w.sys, m.to)
 	}
 	return model.Deliver, true
