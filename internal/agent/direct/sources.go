@@ -108,6 +108,9 @@ func (w *Walker) listOwn() {
 	if !mustWait && w.canTick() {
 		w.addSource(model.Tick, 1, 0, w.variant.ofTicks)
 	}
+	if w.variant.isPlain {
+		w.balance()
+	}
 }
 
 // addSource lists a source without a message.

@@ -16,6 +16,8 @@ const (
 
 // variant says how likely the moves of a walk are.
 type variant struct {
+	isPlain     bool // see plain.go
+	longest     int  // moves
 	faultsOneIn int  // of the moves
 	lateOneIn   int  // of the messages
 	phasesOneIn int  // of the moves, after which a new phase begins
@@ -37,6 +39,7 @@ func (w *Walker) drawPace() pace { return oneOf(w, slowest, 8, 64, usual) }
 
 func (w *Walker) drawVariant() {
 	v := &w.variant
+	v.isPlain, v.longest = false, Longest
 	v.faultsOneIn = oneOf(w, 8, 30, Longest)
 	v.lateOneIn = oneOf(w, 4, 12, Longest)
 	v.phasesOneIn = oneOf(w, 6, 20, Longest)
@@ -44,6 +47,9 @@ func (w *Walker) drawVariant() {
 	v.eagerness = oneOf(w, 8, 64, usual)
 	v.isEven = oneOf(w, false, true)
 	v.hasSlow = oneOf(w, false, true)
+	if w.isPlainDue() {
+		v.setPlain()
+	}
 	w.drawPhase()
 }
 
