@@ -169,6 +169,9 @@ func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search,
 	if err != nil {
 		return nil, err
 	}
+	if !o.StableCounts {
+		caller.IgnoreImportPaths()
+	}
 	system := global.System{Table: local.NewTable(sys, caller)}
 	names := slices.Clone(o.Properties)
 	for i, name := range names {

@@ -41,7 +41,7 @@ func (c *Caller) CallBlock(id model.ID, locals []string, messages []Envelope, ea
 	for _, m := range messages {
 		b.messages = append(b.messages, model.Message[any]{From: m.From, To: m.To, Body: c.Body(m.Body)})
 	}
-	b.Bytes = decodingFactor * sizeOf(messages)
+	b.Bytes = decodingFactor * c.sentSize(messages)
 	b.IsValid = true
 	for b.row = 0; b.row < len(locals) && b.IsValid; b.row++ {
 		b.IsValid = !isOver() && b.callRow()
@@ -69,6 +69,7 @@ type blockCall struct {
 
 	row, column int
 	state       model.Local
+	size        int // of that state
 	outcomes    []model.Outcome
 	hasReturned bool
 	encoded     []byte
@@ -82,7 +83,8 @@ type blockCall struct {
 func (b *blockCall) callRow() bool {
 	local := b.locals[b.row]
 	b.state = b.c.Local(b.at.Self, local)
-	b.Bytes += decodingFactor * len(local)
+	b.size = b.c.localSize(b.at.Self, local)
+	b.Bytes += decodingFactor * b.size
 	isStateUnchanged := func() bool { return b.c.Same(b.at.Self, local, b.state.State) }
 	for b.column = 0; b.column < len(b.messages); b.column++ {
 		d, isIdle := b.deliver()
@@ -125,10 +127,11 @@ func (b *blockCall) deliver() (d Delivery, isIdle bool) {
 		return d, true
 	}
 	var err error
-	if o := &b.outcomes[0]; len(o.Sent) == 0 {
+	o := &b.outcomes[0]
+	if len(o.Sent) == 0 {
 		b.encoded, err = b.c.appendLocal(b.encoded[:0], b.at.Self, o.Next)
-		b.Bytes += len(b.encoded)
 		if err == nil && string(b.encoded) == b.locals[b.row] {
+			b.Bytes += b.size
 			return d, true
 		}
 	}
@@ -136,7 +139,11 @@ func (b *blockCall) deliver() (d Delivery, isIdle bool) {
 	d.Fails = b.c.encoder.encodeAll(encoded[:], &Site{Agent: b.at.Self}, b.outcomes) != nil
 	d.Outcome = encoded[0]
 	d.Sent = InNetworkOrder(b.c.sys.Network, d.Sent) // the handler can send in the order of a map
-	b.Bytes += decodingFactor * (len(d.Next) + sizeOf(d.Sent))
+	size := b.c.localSize(b.at.Self, d.Next)
+	b.Bytes += decodingFactor * (size + b.c.sentSize(d.Sent))
+	if len(o.Sent) == 0 { // the state was also encoded for the comparison
+		b.Bytes += size
+	}
 	return d, false
 }
 

@@ -47,7 +47,7 @@ func (c *Caller) Observe(memory string, e Event) (string, error) {
 	}
 	const calls = 2 // see observe
 	c.Usage.Calls += calls
-	c.Usage.Bytes += calls * int64(2*len(memory)+len(e.Before)+len(e.After)+sizeOf(e.Sent))
+	c.Usage.Bytes += calls * int64(c.observedSize(memory, e))
 	return Within(c, func(w *Watch) (string, error) {
 		next, err := settle(c, where, equal[string], func() (string, error) { return c.observe(w, memory, e, where) })
 		return next, withSite(err, where)

@@ -194,7 +194,7 @@ func (p *Plain) call(site Site, where func() Site, f func(argument func(original
 		c.Usage.Calls += 1 + c.repeats.Swap(0)
 		for i := range outcomes {
 			outcomes[i].Originals = p.originalsOf(a.values[i])
-			c.Usage.Bytes += int64(2*len(outcomes[i].Next) + sizeOf(outcomes[i].Sent))
+			c.Usage.Bytes += int64(2*c.localSize(site.Agent, outcomes[i].Next) + c.sentSize(outcomes[i].Sent))
 		}
 		return outcomes, withSite(err, where)
 	})
@@ -240,7 +240,7 @@ func (p *Plain) Observe(memory string, original any, e Event, before, body any, 
 		return c.sys.Observer.See(argument(original), event)
 	}
 	c.Usage.Calls += 2
-	c.Usage.Bytes += int64(2*len(memory) + len(e.Before) + len(e.After) + sizeOf(e.Sent))
+	c.Usage.Bytes += int64(c.observedSize(memory, e))
 	next, err = Within(c, func(w *Watch) (string, error) {
 		return settle(c, where, equal[string], func() (string, error) {
 			if panicked := w.Call(where, func() { nextOriginal = excusingNilMaps(p, see) }); panicked != nil {

@@ -111,7 +111,7 @@ func (c *Census) takeSample(found search.Found, levels []int64) {
 }
 
 func (c *Census) cost(agent int, state uint32) int {
-	return len(c.sys.Agents[agent].States[state].Bytes) + localExtra
+	return int(c.sys.Agents[agent].States[state].Size) + localExtra
 }
 
 // chooseLocals returns the local states to split, by agent: all if they fit, otherwise those of the sample.

@@ -126,12 +126,12 @@ func (v *View) read(id model.ID) int {
 	v.Reads.Agents[a] = true
 	v.Count++
 	mustBeSet(v.state.Agents[a])
-	v.countRead(v.sys.Agents[a].States[v.state.Agents[a]].Bytes)
+	v.countRead(int(v.sys.Agents[a].States[v.state.Agents[a]].Size))
 	return a
 }
 
-func (v *View) countRead(encoding string) {
-	v.sys.Caller.Usage.BytesRead += int64(len(encoding))
+func (v *View) countRead(size int) {
+	v.sys.Caller.Usage.BytesRead += int64(size)
 }
 
 // Observer implements model.View.
@@ -141,7 +141,7 @@ func (v *View) Observer() any {
 	state := v.state.Component(v.sys.ObserverAt())
 	mustBeSet(state)
 	value := v.sys.ObserverValue(state)
-	v.countRead(v.sys.Observer.States[state])
+	v.countRead(v.sys.Observer.Sizes[state])
 	return value
 }
 
@@ -201,9 +201,9 @@ func (v *View) sortedNetwork() stateset.Network {
 }
 
 func (v *View) message(number uint32) model.Message[any] {
-	e := &v.sys.Messages[number].Envelope
+	e := &v.sys.Messages[number]
 	body := version.Seen(v.sys.Caller.Body(e.Body))
 	v.sys.Caller.Usage.Evaluations++ // decoding a message takes about as long
-	v.countRead(e.Body)
+	v.countRead(e.Size)
 	return model.Message[any]{From: model.VisibleSender(e.From, body), To: e.To, Body: body}
 }

@@ -240,11 +240,12 @@ func (t *Table) state(agent int, o *call.Outcome, hash uint32) (uint32, error) {
 	}
 	n := len(a.States)
 	a.numbers.add(hash, uint32(n))
-	t.bytes += len(bytes) + int(unsafe.Sizeof(State{}))
+	size := len(t.Caller.NeutralLocal(model.ID(agent+1), bytes))
+	t.bytes += size + int(unsafe.Sizeof(State{}))
 	if n == cap(a.States) {
 		a.States = append(make([]State, 0, 2*n+4), a.States...) // append alone would copy large tables four times as much
 	}
-	a.States = append(a.States, State{Bytes: bytes, Named: traits.Named, Halted: traits.Halted, Crashed: traits.Crashed, value: o.Value})
+	a.States = append(a.States, State{Bytes: bytes, Size: uint32(size), Named: traits.Named, Halted: traits.Halted, Crashed: traits.Crashed, value: o.Value})
 	if traits.Label != "" {
 		a.labels = append(a.labels, make([]string, n-len(a.labels))...)
 		a.labels = append(a.labels, traits.Label)
@@ -278,13 +279,13 @@ func (t *Table) learn(e call.Envelope) (uint32, error) {
 	}
 	n := uint32(len(t.Messages))
 	to := &t.Agents[e.To-1]
-	m := Message{Envelope: e, Label: label, Rank: len(to.Messages)}
+	m := Message{Envelope: e, Size: len(t.Caller.NeutralBody(e.Body)), Label: label, Rank: len(to.Messages)}
 	if t.Model.Network.Ordered() {
 		m.Queue = t.queueBetween(ends{e.From, e.To})
 		t.QueueOf = append(t.QueueOf, int32(m.Queue))
 	}
 	t.messages[e] = n
-	t.bytes += len(e.Body)
+	t.bytes += m.Size
 	t.Messages = append(t.Messages, m)
 	t.Receivers = append(t.Receivers, int32(e.To-1))
 	to.Messages = append(to.Messages, n)

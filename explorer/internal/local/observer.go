@@ -9,6 +9,7 @@ import (
 // for each pair of its state and a transition of an agent.
 type Observer struct {
 	States []string // encoded
+	Sizes  []int    // the lengths of their neutral forms
 
 	table   *Table
 	numbers map[string]uint32
@@ -66,6 +67,7 @@ func (o *Observer) numberOf(bytes string) uint32 {
 		n = uint32(len(o.States))
 		o.numbers[bytes] = n
 		o.States = append(o.States, bytes)
+		o.Sizes = append(o.Sizes, len(o.table.Caller.NeutralMemory(bytes)))
 		o.values = append(o.values, nil)
 	}
 	return n

@@ -99,6 +99,7 @@ type State struct {
 	Bytes   string       // the encoded model.Local
 	Own     []Transition // the moves without a message; valid if OwnKnown
 	Omitted Needs        // unmet conditions whose moves were left out of Own, because a handler failed
+	Size    uint32       // the length of the neutral form of Bytes; see call.Caller.NeutralLocal
 
 	OwnKnown               bool
 	Named, Halted, Crashed bool // see call.Traits
@@ -125,6 +126,7 @@ const Unseen = ^uint32(0)
 // Message is a message that was sent.
 type Message struct {
 	call.Envelope
+	Size  int    // the length of the neutral form of Body
 	Label string // kind and detail
 	Rank  int    // its index in the messages to the same agent
 	Queue int    // on ordered networks, its queue

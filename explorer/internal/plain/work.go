@@ -25,7 +25,7 @@ func (s *sampler) work() search.Work {
 func (r *run) chargeProperties() {
 	each := priceOfEvaluation
 	for _, id := range r.sys.Population() {
-		each += priceOfByteRead * search.Work(len(r.at.Local(id)))
+		each += priceOfByteRead * search.Work(len(r.caller.NeutralLocal(id, r.at.Local(id))))
 	}
 	r.overhead += each * search.Work(1+len(r.sys.Properties))
 }

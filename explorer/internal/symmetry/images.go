@@ -231,6 +231,9 @@ func (g *tables) masked(it item, isMarked func(agent int) bool) uint64 {
 		}
 	}
 	text, _ := g.renamed(it, mask)
+	if g.IsNeutral {
+		text = append(text[:0], g.neutral(it, string(text))...)
+	}
 	if it.domain < g.messages() {
 		text = binary.AppendVarint(text, int64(mask(model.ID(it.domain+1))))
 	} else if it.domain == g.messages() {
@@ -238,6 +241,17 @@ func (g *tables) masked(it item, isMarked func(agent int) bool) uint64 {
 		text = binary.AppendVarint(binary.AppendVarint(text, int64(mask(m.From))), int64(mask(m.To)))
 	}
 	return hashOf(text)
+}
+
+// neutral returns the neutral form of an encoding in the domain of an item.
+func (g *tables) neutral(it item, encoding string) string {
+	switch it.domain {
+	case g.messages():
+		return g.sys.Caller.NeutralBody(encoding)
+	case g.observer():
+		return g.sys.Caller.NeutralMemory(encoding)
+	}
+	return g.sys.Caller.NeutralLocal(model.ID(it.domain+1), encoding)
 }
 
 // contentRoles returns the roles of the messages in a queue, which depend on their positions.

@@ -48,6 +48,10 @@ type Group struct {
 type tables struct {
 	Classes [][]model.ID // each has at least two agents, ascending
 
+	// IsNeutral hashes the neutral forms of values; see call.Caller.IgnoreImportPaths. The hashes
+	// choose the state that represents an orbit, and so the path. Set it before the search.
+	IsNeutral bool
+
 	sys        global.System
 	classOf    []int   // by agent: the index of its class, or -1
 	exchanges  []pair  // all pairs of agents of a class

@@ -30,6 +30,8 @@ type plan struct {
 	isError bool
 	// hasIdentities is set if a value can contain a pointer.
 	hasIdentities bool
+	// hasInterfaces is set if an encoding can contain a tag.
+	hasInterfaces bool
 
 	// See scalars.go.
 	scalars  []scalar  // of a struct or an array that contains nothing else
@@ -140,7 +142,8 @@ func (c *compiler) plan(t reflect.Type) (*plan, *refusal) {
 func (c *compiler) finish() {
 	for _, p := range c.built { //tidy:unordered each plan is handled by itself
 		p.least = p.leastLength()
-		p.hasIdentities = p.findIdentities(map[*plan]bool{})
+		p.hasInterfaces = p.contains(reflect.Interface, map[*plan]bool{})
+		p.hasIdentities = p.hasInterfaces || p.contains(reflect.Pointer, map[*plan]bool{})
 		p.setScalars()
 	}
 }
@@ -160,16 +163,16 @@ func (p *plan) leastLength() (least int) {
 	return least
 }
 
-func (p *plan) findIdentities(met map[*plan]bool) bool {
+func (p *plan) contains(kind reflect.Kind, met map[*plan]bool) bool {
 	if p == nil || met[p] {
 		return false
 	}
 	met[p] = true
-	if p.kind == reflect.Pointer || p.kind == reflect.Interface {
+	if p.kind == kind {
 		return true
 	}
-	inField := slices.ContainsFunc(p.fields, func(f field) bool { return f.plan.findIdentities(met) })
-	return inField || p.key.findIdentities(met) || p.elem.findIdentities(met)
+	inField := slices.ContainsFunc(p.fields, func(f field) bool { return f.plan.contains(kind, met) })
+	return inField || p.key.contains(kind, met) || p.elem.contains(kind, met)
 }
 
 func (c *compiler) element(p *plan, segment string) (r *refusal) {

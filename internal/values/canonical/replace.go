@@ -44,6 +44,7 @@ type replacer struct {
 
 	keepsOrder bool // of sorted fields
 	dropsMarks bool // of constants
+	isNeutral  bool // see Codec.Neutral
 
 	replaced []int // the old numbers so far, except those in maps and sorted slices, whose order can change
 	unsorted bool
@@ -74,12 +75,24 @@ func (r *replacer) value(p *plan) {
 	case reflect.Pointer:
 		r.pointer(p)
 	case reflect.Interface:
-		if tag := r.copy(r.copyNumber()); tag != "" {
-			r.value(r.types.dynamic.Load().byTag[tag].plan)
-		}
+		r.interfaceValue()
 	default:
 		r.integer(p)
 	}
+}
+
+func (r *replacer) interfaceValue() {
+	start := len(r.out)
+	tag := r.copy(r.copyNumber())
+	if tag == "" {
+		return
+	}
+	d := r.types.dynamic.Load().byTag[tag]
+	if r.isNeutral {
+		r.out = binary.AppendUvarint(r.out[:start], uint64(len(d.neutral)))
+		r.out = append(r.out, d.neutral...)
+	}
+	r.value(d.plan)
 }
 
 func (r *replacer) pointer(p *plan) {

@@ -39,9 +39,10 @@ type knownTypes struct {
 
 // dynamicType is a possible type of an interface value.
 type dynamicType struct {
-	tag  string
-	plan *plan
-	fits atomic.Pointer[plan] // an interface that it is known to implement
+	tag     string
+	neutral string // see neutralTag
+	plan    *plan
+	fits    atomic.Pointer[plan] // an interface that it is known to implement
 }
 
 // implements remembers its last success, because reflect takes longer for this test than the decoder does for a small value.
@@ -128,7 +129,7 @@ func (ts *Types) addDynamic(t reflect.Type) (*dynamicType, *refusal) {
 		return nil, r
 	}
 	name := ts.name(t)
-	d := &dynamicType{tag: name, plan: p}
+	d := &dynamicType{tag: name, neutral: neutralTag(t), plan: p}
 	for n := 2; known.byTag[d.tag] != nil; n++ {
 		d.tag = name + "#" + strconv.Itoa(n)
 	}
