@@ -24,6 +24,8 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 		isForbidden := caveats.Fails(r) && c.Want.acceptsSample()
 		hasOnlyOtherDetails := c.Want.statesDetails() && (wanted == "" || wanted == r.Verdict) && !isForbidden
 		return o.Effort > 0 && (hasOtherProof || isProvedUntested || hasOnlyOtherDetails)
+	case o.Effort > 0 && r.Violation != nil && c.Want.statesDetails(): // in an earlier release, the head start can have ended first
+		return wanted == "" || wanted == r.Verdict
 	case o.NoReduction:
 		return false
 	case !r.Reduced && r.States <= reducedAbove:
