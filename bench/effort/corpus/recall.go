@@ -5,6 +5,8 @@ import (
 
 	"github.com/caulk-go/caulk/bench/effort/corpus/chainlog"
 	"github.com/caulk-go/caulk/bench/effort/corpus/isr"
+	"github.com/caulk-go/caulk/bench/effort/corpus/ledger"
+	"github.com/caulk-go/caulk/bench/effort/corpus/locktxn"
 	"github.com/caulk-go/caulk/bench/effort/corpus/shardmove"
 	"github.com/caulk-go/caulk/bench/effort/queue"
 	"github.com/caulk-go/caulk/explorer"
@@ -15,9 +17,9 @@ import (
 // The rows "recall/" measure what an effort misses in designs that were written as production code,
 // and not to show a bug.
 //
-// Tune on the queue. The designs chainlog and shardmove are set aside: whoever changes a search
-// should not read them, and should run them only at the end. Their tests show a path for each
-// mistake.
+// Tune on the queue, on isr and on the natural models. The designs ledger and locktxn are set aside:
+// whoever changes a search should not read them, and should run them only at the end. Their tests
+// show a path for each mistake, as those of chainlog and shardmove do.
 
 // mustFind makes one effort without an aim, and so without the threefold allowance. Package scenario
 // would search a second time after a miss.
@@ -46,6 +48,8 @@ func mistaken() map[string]explorer.Twin {
 	for _, a := range natural() {
 		all["natural/"+a.Name] = variant(a, 0)
 	}
+	addMistakes(all, "ledger", &ledger.Algorithm, ledger.Mistakes)
+	addMistakes(all, "locktxn", &locktxn.Algorithm, locktxn.Mistakes)
 	addMistakes(all, "isr", isr.Algorithm, isr.Mistakes)
 	all["isr/move-ends-on-added"] = with(isr.Algorithm, map[string]int{"mistake": int(isr.MoveEndsOnAdded), "move": 1})
 	return all

@@ -9,13 +9,13 @@ import "github.com/caulk-go/caulk/explorer/internal/cost"
 const (
 	slice       cost.Part = 1000 // it is small, so that the strategies also share the little work of a smaller setting
 	firstHunt   cost.Part = 7    // a second seed finds more than the same work in the first
-	byWidth     cost.Part = 3
-	bonusProof  cost.Part = 25  // for a list of states with more faults, which must not cost the proof
-	sizeWalks   cost.Part = 50  // the handlers of libraries can be slow
-	following   cost.Part = 100 // of a path, besides its moves
-	pumping     cost.Part = 64  // for a value that grows without end
-	firstTry    cost.Part = 100 // of a smaller setting, in which each search can begin
-	leastListed cost.Part = 25  // for a win of the search breadth first, which begins fastest, and scales worst
+	byWidth     cost.Part = 4    // for the search without faults; with a sixth, some seeds miss recall/natural/snapshot
+	bonusProof  cost.Part = 25   // for a list of states with more faults, which must not cost the proof
+	sizeWalks   cost.Part = 50   // the handlers of libraries can be slow
+	following   cost.Part = 100  // of a path, besides its moves
+	pumping     cost.Part = 64   // for a value that grows without end
+	firstTry    cost.Part = 100  // of a smaller setting, in which each search can begin
+	leastListed cost.Part = 25   // for a win of the search breadth first, which begins fastest, and scales worst
 
 	FirstDescent cost.Part = 64  // for a search of the broken twin in a smaller setting, in the first round
 	LastDescent  cost.Part = 16  // the same in the last round, if the fix has a proof with a budget of timeouts

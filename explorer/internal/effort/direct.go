@@ -19,10 +19,10 @@ func (e *Effort) walkDirectly(t *Turn) error {
 	}
 	// Alone, the walks would use up an effort that the memory limit has ended.
 	hunts := e.turnOf(schedule.Hunting)
-	haveHuntsEnded := func(*search.Search) bool { return hunts != nil && hunts.IsOver }
+	givesUp := func(*search.Search) bool { return (hunts != nil && hunts.IsOver) || e.lacksOnlyLiveness() }
 	for n := range uint64(mostProposals) {
 		var proposal *hunt.Proposal
-		task := Task{System: e.System, Properties: e.Properties, Seed: t.Seed<<16 + n, GivesUp: haveHuntsEnded}
+		task := Task{System: e.System, Properties: e.Properties, Seed: t.Seed<<16 + n, GivesUp: givesUp}
 		task.Explore = func(s *search.Search) (err error) {
 			proposal, err = hunt.Propose(s)
 			return err

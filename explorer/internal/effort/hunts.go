@@ -6,6 +6,8 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/model"
 )
 
 // The table of local transitions grows with the work of a hunt. So the work goes to one hunt after another, each with its own seed.
@@ -122,4 +124,19 @@ func (e *Effort) suspected() map[string]bool {
 		names[p.Name] = e.answer.Stalls[p.Name] != nil
 	}
 	return names
+}
+
+// lacksOnlyLiveness reports whether some property can still be violated, and each such property is
+// one of infinite runs. Only the fair runs of a hunt can judge those.
+func (e *Effort) lacksOnlyLiveness() (isOpen bool) {
+	for _, r := range e.decision.Properties {
+		switch {
+		case r.Verdict == verdict.Holds || r.Kind == model.KindSometimes:
+		case r.Kind.Liveness():
+			isOpen = true
+		default:
+			return false
+		}
+	}
+	return isOpen
 }

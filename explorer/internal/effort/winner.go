@@ -54,7 +54,7 @@ func (e *Effort) facts() schedule.Facts {
 	for _, t := range e.turns {
 		t.IsNeeded = t.IsNeeded || (t.isNeeded != nil && t.isNeeded(e))
 	}
-	f := schedule.Facts{Fails: e.found.Fails()}
+	f := schedule.Facts{Fails: e.found.Fails(), HasDoubts: e.decision.HasDoubts()}
 	expected := e.expected
 	if lead := e.lead(); lead != nil {
 		expected = lead.winner

@@ -15,6 +15,8 @@ type Phase struct {
 	hasLimit bool
 	counted  *Account // the limit is for its work; nil: for that of the effort
 
+	lends bool // see borrowerFrom
+
 	IsSample bool // the phase is needless once the verdict is final
 }
 
@@ -39,20 +41,25 @@ func (s *Schedule) HasReached(p Phase, unpaid cost.Work) bool {
 	return p.hasLimit && s.Spent()-unpaid >= p.limit
 }
 
-// Phases yields the phases of an ordinary effort. Each depends on the work in the earlier ones.
+// Phases yields the phases of an ordinary effort. Each depends on the work in the earlier ones, and
+// on the facts at their end.
 //
 // A strategy that has not paid off must not cost a result that the others would have had without
 // it. So they get some work back at the end.
-func (s *Schedule) Phases() iter.Seq[Phase] {
+func (s *Schedule) Phases(facts func() Facts) iter.Seq[Phase] {
 	return func(yield func(Phase) bool) {
-		if !yield(Until(s.Limit)) {
+		first := Until(s.Limit)
+		first.lends = s.Aim != AtProof && !s.IsStable
+		if !yield(first) {
 			return
 		}
-		if s.Aim == AtNoViolation {
-			yield(s.enoughHunts(s.Work))
+		if s.Aim == AtNoViolation && !yield(s.enoughHunts(s.Work)) {
 			return
 		}
-		if !yield(s.refundOfDiagrams()) {
+		if s.Aim != AtNoViolation && !yield(s.refundOfDiagrams()) {
+			return
+		}
+		if s.owesProvers(facts()) && !yield(s.repayment()) {
 			return
 		}
 		// A test that wants a violation can rely on a hunt that needs nearly all of its allowance.
@@ -74,6 +81,19 @@ func (s *Schedule) refundOfDiagrams() Phase {
 		}
 	}
 	p.includes = func(a *Account) bool { return !refunded[a] }
+	return p
+}
+
+// owesProvers reports whether the loan of the samplers can have cost a result: the proof of the
+// system is in reach, or a test would fail.
+func (s *Schedule) owesProvers(f Facts) bool {
+	return !s.isOutOfReach(f) || f.Fails || f.HasDoubts || s.Aim == AtViolation
+}
+
+// repayment gives the provers and the smaller settings the work that the samplers have borrowed.
+func (s *Schedule) repayment() Phase {
+	p := Until(s.Spent() + s.lent())
+	p.includes = func(a *Account) bool { return !a.Kind.samples() }
 	return p
 }
 

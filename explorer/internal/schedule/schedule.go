@@ -13,7 +13,11 @@
 // terms are the exception. Judge a change of any rule by bench/effort/corpus.
 package schedule
 
-import "github.com/caulk-go/caulk/explorer/internal/cost"
+import (
+	"cmp"
+
+	"github.com/caulk-go/caulk/explorer/internal/cost"
+)
 
 // Account is what the schedule knows of one strategy.
 type Account struct {
@@ -31,9 +35,13 @@ type Account struct {
 	weight          float64
 	waited          cost.Work // it counts like work for the order of the slices
 	given, received cost.Work // in the slices that it has passed to others, and in theirs
+	borrowed        cost.Work // the part of received that was meant for the smaller settings
 	seemsEndless    bool
 	isResting       bool // another strategy has its weight
 }
+
+// isRunning is false for nil.
+func (a *Account) isRunning() bool { return a != nil && !a.IsOver }
 
 // paid returns the work in the slices that the strategy owns, whoever has done it.
 func (a *Account) paid() cost.Work { return a.Work - a.received + a.given }
@@ -43,7 +51,8 @@ type Facts struct {
 	Winner *Account // the prover whose method has won in smaller settings, or nil
 	Ladder *Ladder  // the one that decides where the work goes, or nil
 
-	Fails bool // a violation is known, but its path is not
+	Fails     bool // a violation is known, but its path is not
+	HasDoubts bool // the report would have a caveat, or an untested property
 }
 
 // Ladder describes a strategy that searches smaller settings.
@@ -59,6 +68,7 @@ type Slice struct {
 	Runner *Account // does the work
 	Owner  *Account // pays for it
 
+	isLoan bool
 	before cost.Work // the work of the runner
 }
 
@@ -68,6 +78,9 @@ func (s Slice) Settle() cost.Work {
 	if s.Runner != s.Owner {
 		s.Owner.given += work
 		s.Runner.received += work
+	}
+	if s.isLoan {
+		s.Runner.borrowed += work
 	}
 	return work
 }
@@ -118,7 +131,9 @@ func (s *Schedule) Next(p Phase, f Facts) (Slice, bool) {
 	if !p.has(runner) {
 		runner = owner
 	}
-	return Slice{Runner: runner, Owner: owner, before: runner.Work}, true
+	borrower := s.borrowerFrom(runner, p, f)
+	runner = cmp.Or(borrower, runner)
+	return Slice{Runner: runner, Owner: owner, isLoan: borrower != nil, before: runner.Work}, true
 }
 
 // nextOwner returns the strategy with the least work for its weight, or nil if all are over. One

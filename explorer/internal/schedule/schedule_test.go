@@ -51,7 +51,7 @@ func (s *simulation) runFor(slices cost.Work) map[Kind]int {
 
 // finish runs all phases of an ordinary effort, and counts the slices of the whole effort.
 func (s *simulation) finish() map[Kind]int {
-	for p := range s.Phases() {
+	for p := range s.Phases(func() Facts { return s.facts }) {
 		s.run(p)
 	}
 	got := map[Kind]int{}

@@ -1,6 +1,10 @@
 package schedule
 
-import "github.com/caulk-go/caulk/explorer/internal/cost"
+import (
+	"math"
+
+	"github.com/caulk-go/caulk/explorer/internal/cost"
+)
 
 // weights contains the share of the work that a strategy gets, relative to the others, before any
 // is given away. With 0, it does not run.
@@ -14,8 +18,6 @@ var weightsByKind = map[Kind]weights{
 	BreadthFirst:    {anything: 4, proof: 4, violation: 1, noViolation: 2, smaller: 1, stable: 8},
 	Hunting:         {anything: 6, proof: 1, violation: 12, noViolation: 8, smaller: 0.1, stable: 6},
 	LongWalks:       {anything: 0.25, proof: 0.1, violation: 0.5, noViolation: 0.25, smaller: 0.01, stable: 0.25},
-	DirectWalks:     {anything: ofHunts, proof: ofHunts, violation: ofHunts, noViolation: ofHunts},
-	WithoutFaults:   {anything: ofHunts, violation: ofHunts, noViolation: ofHunts},
 	SymbolicSearch:  {anything: 3, proof: 4, violation: 1, noViolation: 4, smaller: 1},
 	Skipping:        {anything: 3, proof: 8, violation: 0.5, noViolation: 3, smaller: 1},
 	InOrder:         {anything: 3, proof: 8, violation: 0.5, noViolation: 3, smaller: 1},
@@ -27,9 +29,6 @@ var weightsByKind = map[Kind]weights{
 	SmallerFixes:    always(12),
 }
 
-// ofHunts is the weight of a strategy that runs in the slices which the hunts give it.
-const ofHunts = 1e-9
-
 // ofFurtherSymbolic contains the weights of each symbolic search but the first.
 var ofFurtherSymbolic = weights{anything: 2, proof: 2, violation: 1, noViolation: 2, smaller: 1}
 
@@ -39,6 +38,11 @@ func always(w float64) weights {
 
 // weightOf returns the first weight of a strategy, and whether it runs at all.
 func (s *Schedule) weightOf(a *Account) (weight float64, isUsed bool) {
+	// These samplers own no slices, and run in those that others give them.
+	if a.Kind == DirectWalks || a.Kind == WithoutFaults {
+		isNeedless := a.Kind == WithoutFaults && s.Aim == AtProof
+		return 0, !s.IsStable && s.Aim != AtSmaller && !isNeedless
+	}
 	w := weightsByKind[a.Kind]
 	if a.Variant != MostRelaxed {
 		w = ofFurtherSymbolic
@@ -50,8 +54,14 @@ func (s *Schedule) weightOf(a *Account) (weight float64, isUsed bool) {
 	return weight, weight > 0
 }
 
-// progress returns the work for its weight, by which the strategies are kept level.
-func (a *Account) progress() float64 { return float64(a.paid()+a.waited) / a.weight }
+// progress returns the work for its weight, by which the strategies are kept level. One
+// without a weight comes last.
+func (a *Account) progress() float64 {
+	if a.weight == 0 {
+		return math.Inf(1)
+	}
+	return float64(a.paid()+a.waited) / a.weight
+}
 
 func (a *Account) setWeight(weight, progress float64) {
 	a.weight = weight

@@ -50,18 +50,61 @@ func (s *Schedule) hasGivenEnough(a *Account) bool {
 // proves a large one.
 func scalesBetter(a, winner *Account) bool { return a.Kind == Sweep && winner.Kind == SymbolicSearch }
 
-// receiverOfHunts returns the strategy that gets the next slice of the hunts. The search without
-// faults and the direct walks have no other slices, so they cost no proof.
+// receiverOfHunts returns the strategy that gets the next slice of the hunts. The hunts pay for
+// the other samplers, so these cost no proof.
 func (s *Schedule) receiverOfHunts(hunts *Account) *Account {
 	const faultless cost.Part = 4
-	isBelow := func(a *Account, work cost.Work) bool { return a != nil && !a.IsOver && a.Work < work }
+	isBelow := func(a *Account, work cost.Work) bool { return a.isRunning() && a.Work-a.borrowed < work }
 	if a := s.find(WithoutFaults); isBelow(a, faultless.Of(hunts.paid())) {
 		return a
 	}
-	// Where the table of the hunts answers nearly everything, a walk would only repeat its calls,
-	// which can be slow. So the walks get as much work as the hunts have spent on filling it.
+	// Hunts are fast where their table answers nearly everything. So the walks get as much work as
+	// the hunts have spent on filling it.
 	if a := s.find(DirectWalks); isBelow(a, hunts.OfCalls) {
 		return a
 	}
 	return hunts
+}
+
+// borrowerFrom returns the sampler that gets a slice in place of the smaller settings, or nil. Bugs
+// come before smaller proofs, and a ladder would take more than half of an effort for a protocol in
+// its natural size.
+//
+// The ladder also finds the prover that can prove the system. So as long as that proof is in reach,
+// the loan is small enough to be repaid at the end; see repayment.
+func (s *Schedule) borrowerFrom(runner *Account, p Phase, f Facts) *Account {
+	if !p.lends || runner.Kind != SmallerSearch {
+		return nil
+	}
+	most := s.Spent() / 8
+	if s.isOutOfReach(f) {
+		most = s.Spent() * 2 / 5
+	}
+	if s.lent() >= most {
+		return nil
+	}
+	walks, width, hunts := s.find(DirectWalks), s.find(WithoutFaults), s.find(Hunting)
+	switch {
+	case width.isRunning() && (!walks.isRunning() || 2*width.borrowed < walks.borrowed):
+		return width
+	case walks.isRunning():
+		return walks
+	case hunts.isRunning():
+		return hunts
+	}
+	return nil
+}
+
+// isOutOfReach reports whether a proof of the system would take more than the effort has had, and
+// more than an effort of 1. Forecasts err on the low side.
+func (s *Schedule) isOutOfReach(f Facts) bool {
+	return f.Ladder != nil && f.Ladder.OfWhole > float64(max(s.Unit, s.Spent()))
+}
+
+// lent returns the work that samplers have done in place of the smaller settings.
+func (s *Schedule) lent() (work cost.Work) {
+	for _, a := range s.accounts {
+		work += a.borrowed
+	}
+	return work
 }
