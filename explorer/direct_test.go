@@ -120,6 +120,40 @@ func TestDirectWalksEndIfTheirProposalsFail(t *testing.T) {
 	}
 }
 
+// diarist has large states that never repeat, so they fill the memo of the direct walks.
+type diarist struct{}
+
+func (diarist) Fresh(model.ID, []model.ID, int) ([]int, []model.Message[int]) {
+	return make([]int, 300), nil
+}
+func (diarist) Receive(s []int, _ model.Message[int]) ([]int, []model.Message[int]) { return s, nil }
+
+func (diarist) Actions() (all []model.Action[[]int, int]) {
+	for n := range 8 {
+		note := func(s []int) ([]int, []model.Message[int], bool) { return append(s, n), nil, true }
+		all = append(all, model.Action[[]int, int]{Name: fmt.Sprint("note ", n), Do: note})
+	}
+	return all
+}
+
+// walkWithDiarist makes direct walks for long enough to fill their largest memo.
+func walkWithDiarist(t *testing.T, o explorer.Options) *explorer.Report {
+	anything := model.EachAgent("p", func(model.ID, []int) error { return nil })
+	sys := model.System{Agents: []model.Node{model.Of(diarist{})}, Properties: []model.Property{anything}}
+	return spend(t, sys, o, 40*littleWork, only(effort.DirectWalks))
+}
+
+func TestDirectWalksGoOnWithLittleMemory(t *testing.T) {
+	longtest.Require(t)
+	if raceDetector {
+		t.Skip("the race detector takes memory of its own")
+	}
+	const limit = 56e6
+	if r := exploreHungry(t, "direct walks", limit); r.Effort.Spent < 1 || r.PeakMemoryBytes > limit {
+		t.Errorf("the walks have spent %v of the effort, in %d bytes", r.Effort.Spent, r.PeakMemoryBytes)
+	}
+}
+
 func TestTheSearchWithoutFaultsFindsTheTenMovesOfTheQueue(t *testing.T) {
 	longtest.Require(t)
 	sys, err := queue.Algorithm.System(model.Config{Params: map[string]int{"fix": 2}})

@@ -60,7 +60,13 @@ func TestHungryChild(t *testing.T) {
 		h.sys = made(t, "lamportmutex", model.Config{Agents: 1000})
 	}
 	h.o.MaxMemory, _ = strconv.ParseInt(words[1], 10, 64)
-	r, err := explorer.Explore(t.Context(), h.sys, h.o)
+	var r *explorer.Report
+	var err error
+	if words[0] == "direct walks" {
+		r = walkWithDiarist(t, h.o)
+	} else {
+		r, err = explorer.Explore(t.Context(), h.sys, h.o)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,8 @@ func (e *Effort) walkDirectly(t *Turn) error {
 	if !direct.CanWalk(e.System) {
 		return nil
 	}
+	memoBytes := hunt.MostMemoBytes
+
 	// Alone, the walks would use up an effort that the memory limit has ended.
 	hunts := e.turnOf(schedule.Hunting)
 	givesUp := func(*search.Search) bool { return (hunts != nil && hunts.IsOver) || e.lacksOnlyLiveness() }
@@ -24,10 +26,10 @@ func (e *Effort) walkDirectly(t *Turn) error {
 		var proposal *hunt.Proposal
 		task := Task{System: e.System, Properties: e.Properties, Seed: t.Seed<<16 + n, GivesUp: givesUp}
 		task.Explore = func(s *search.Search) (err error) {
-			proposal, err = hunt.Propose(s)
+			proposal, err = hunt.Propose(s, memoBytes)
 			return err
 		}
-		_, err := t.Search(task)
+		err := e.walkWithinMemory(t, task, &memoBytes)
 		if err != nil || proposal == nil {
 			return err
 		}
@@ -44,4 +46,25 @@ func (e *Effort) walkDirectly(t *Turn) error {
 		}
 	}
 	return nil
+}
+
+// walkWithinMemory runs the task of a walker, which reads memoBytes. If the walker ends for lack of
+// memory, another follows, with a smaller memo or with none.
+func (e *Effort) walkWithinMemory(t *Turn, task Task, memoBytes *int) error {
+	const leastMemo = 1 << 20 // a smaller one would save few calls
+	for {
+		s, err := t.Search(task)
+		if err != nil || s.Cut == nil || s.Cut.Name != search.OutOfMemory {
+			return err
+		}
+		// Without a memo, a new walker is worthwhile only if it has room to get somewhere.
+		if *memoBytes == 0 && s.Work() < e.HeadStart {
+			return nil
+		}
+		*memoBytes = min(*memoBytes, int(s.StoredBytes)) / 2
+		if *memoBytes < leastMemo {
+			*memoBytes = 0
+		}
+		task.Seed += mostProposals // the seeds between are those of the later proposals
+	}
 }

@@ -37,7 +37,7 @@ func BenchmarkMovesOfTheQueue(b *testing.B) {
 		var moves int64
 		for b.Loop() {
 			s := searchOfQueue(b, nil, 0)
-			if p, err := Propose(s); p != nil || err != nil {
+			if p, err := Propose(s, MostMemoBytes); p != nil || err != nil {
 				b.Fatal(p, err)
 			}
 			moves += s.States
@@ -55,7 +55,7 @@ func BenchmarkProposals(b *testing.B) {
 			if !strings.HasPrefix(bug.Name, "hard-") {
 				continue
 			}
-			p, err := Propose(searchOfQueue(b, bug.Params, seed))
+			p, err := Propose(searchOfQueue(b, bug.Params, seed), MostMemoBytes)
 			if err != nil {
 				b.Fatal(err)
 			}

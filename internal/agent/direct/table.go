@@ -3,7 +3,8 @@ package direct
 import "unsafe"
 
 // table maps hashes to values. Its zero value is empty. A lookup in a large table misses the cache
-// once, and in a Go map twice.
+// once, and in a Go map twice: with maps, BenchmarkMovesOfTheQueue in explorer/internal/hunt makes
+// fewer direct moves a second.
 type table[V any] struct {
 	slots []slot[V] // open addressing; the length is a power of two, and at most three quarters are used
 	used  int
