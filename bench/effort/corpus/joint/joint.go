@@ -279,6 +279,7 @@ func (r server) tally(s state, voter model.ID) (state, []message) {
 	return r.propose(s, entry{Command: "blank"})
 }
 
+//tidy:long it has one case for each message
 func (r server) Receive(s state, m message) (state, []message) {
 	switch b := m.Body.(type) {
 	case requestVote:
