@@ -37,7 +37,7 @@ func (w *Walker) resultFor(from *source) result {
 			remember(w, &w.memo.calls, hash, r)
 		}
 	case r.move != noMove:
-		w.rng.IntN(1) // as callFor does, so that the memo does not change the walk
+		r = oneOf(w, r) // callFor draws even a single outcome, and the memo must not change the walk
 	}
 	isSpent := func(b model.Budget) bool { return slices.Contains(spent, b) }
 	if len(spent) > 0 && slices.ContainsFunc(w.effects[r.move].spends, isSpent) {
