@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -14,9 +15,17 @@ type shortener struct {
 	*hunter
 	property int
 
-	// skips says what happens to a move that has become impossible: it is removed, too, or else the attempt fails.
-	skips bool
+	ifImpossible ifImpossible
 }
+
+// ifImpossible says what happens to a move that has become impossible.
+type ifImpossible int
+
+const (
+	giveUp  ifImpossible = iota // the attempt fails
+	skip                        // the move is removed, too
+	replace                     // it is removed only if no similar move is possible
+)
 
 // mostToShorten returns the limit of the pass that shortens a path. That takes quadratic time, and a path can have
 // a thousand moves.
@@ -40,7 +49,20 @@ type shortenable interface {
 	canContinue() bool
 }
 
-func (h *hunter) shortenPath(property int) { removeChunks(shortener{h, property, true}) }
+// shortenPath first only removes moves. That cannot remove a needless election, because all later
+// messages would have another term, so a second pass replaces them.
+//
+// A witness gets only the first pass. The effort goes on after it, so more work would change the
+// schedule of every test that passes.
+func (h *hunter) shortenPath(property int) {
+	removeChunks(shortener{h, property, skip})
+	if h.StableCounts || !h.Checker.Properties[property].Violated() {
+		return
+	}
+	s := shortener{h, property, replace}
+	removeChunks(s)
+	s.wander()
+}
 
 // removeChunks removes runs of moves of decreasing length, each with the moves that depend on it.
 func removeChunks(s shortenable) {
@@ -56,7 +78,7 @@ func removeChunks(s shortenable) {
 // the paths of random searches, so its results must not change.
 func (h *hunter) removeMoves(property int) {
 	const paired = 64 // the maximum length for removing pairs, because there are many of them
-	s := shortener{h, property, false}
+	s := shortener{h, property, giveUp}
 	for isShorter := true; isShorter; {
 		isShorter = removeEach(s, 1)
 		if !isShorter && len(s.moves()) <= paired {
@@ -94,17 +116,25 @@ func (s shortener) removePair() bool {
 
 // take replaces the path, if the new moves also lead to a hit.
 func (s shortener) take(moves []global.Move) bool {
+	path, at := s.attempt(moves)
+	if at != nil {
+		s.keep(path, at)
+	}
+	return at != nil
+}
+
+// attempt is again for other moves from the same start, within the limits of the pass.
+func (s shortener) attempt(moves []global.Move) (global.Path, *property.Hit) {
 	s.ShowProgress()
 	if !s.Spend(workOfMove*len(moves)) || s.MustHurry() {
-		return false
+		return global.Path{}, nil
 	}
-	path, at := s.again(global.Path{Start: s.Paths[s.property].Start, Moves: moves})
-	if at == nil {
-		return false
-	}
+	return s.again(global.Path{Start: s.Paths[s.property].Start, Moves: moves})
+}
+
+func (s shortener) keep(path global.Path, at *property.Hit) {
 	p := &s.Checker.Properties[s.property]
 	s.Paths[s.property], p.Nearest, p.Depth = path, at, len(path.Moves)
-	return true
 }
 
 // again repeats the moves of a path, up to the first hit of the property. The hit is nil if there is none.
@@ -114,17 +144,20 @@ func (s shortener) again(p global.Path) (global.Path, *property.Hit) {
 	for rest := p.Moves; ; {
 		var move global.Move
 		var err error
-		if s.skips {
-			move, rest, err = s.firstPossible(&f, rest)
-		} else {
+		switch s.ifImpossible {
+		case giveUp:
 			move, rest, err = s.first(&f, rest)
+		case skip:
+			move, rest, err = s.firstPossible(&f, rest, nil)
+		case replace:
+			move, rest, err = s.firstPossible(&f, rest, path.Moves)
 		}
 		switch {
 		case err != nil || s.MustHurry():
 			return path, nil
 		case s.isHit(&f):
 			return path, &property.Hit{At: f, Panics: panics}
-		case move.Effect == nil, s.judge.isBeyond(&f), s.skips && s.isInconsistent(&f):
+		case move.Effect == nil, s.judge.isBeyond(&f), s.ifImpossible != giveUp && s.isInconsistent(&f):
 			return path, nil
 		}
 		path.Moves = append(path.Moves, move)
@@ -150,25 +183,48 @@ func (s shortener) first(f *global.State, wanted []global.Move) (move global.Mov
 	return global.Move{}, nil, nil
 }
 
-// firstPossible is shortener.first for the first move that leads to another state.
-func (h *hunter) firstPossible(f *global.State, wanted []global.Move) (move global.Move, rest []global.Move, err error) {
+// firstPossible is shortener.first for the first move that leads to another state. A move can also
+// take a similar message in place of its own, if one of the earlier moves has sent that.
+func (h *hunter) firstPossible(f *global.State, wanted, earlier []global.Move) (move global.Move, rest []global.Move, err error) {
 	if h.Sys.Halted(*f) {
 		return global.Move{}, nil, nil
 	}
 	sources := h.appendSources(nil, f)
 	for i, w := range wanted {
-		if !slices.Contains(sources, sourceOf(w)) {
-			continue
-		}
-		moves, err := h.movesOf(f, sourceOf(w), func(m global.Move) bool { return m.Name() == w.Name() })
-		if err != nil {
-			return global.Move{}, nil, err
-		}
-		if len(moves) > 0 {
-			return moves[0], wanted[i+1:], nil
+		for v := range h.variants(w, earlier) {
+			if !slices.Contains(sources, sourceOf(v)) {
+				continue
+			}
+			moves, err := h.movesOf(f, sourceOf(v), func(m global.Move) bool { return m.Name() == v.Name() })
+			if err != nil {
+				return global.Move{}, nil, err
+			}
+			if len(moves) > 0 {
+				return moves[0], wanted[i+1:], nil
+			}
 		}
 	}
 	return global.Move{}, nil, nil
+}
+
+// variants yields a move, and then the similar ones with the messages that some moves have sent,
+// the newest first. Only their names are valid.
+func (h *hunter) variants(m global.Move, senders []global.Move) iter.Seq[global.Move] {
+	return func(yield func(global.Move) bool) {
+		if !yield(m) || m.Message < 0 {
+			return
+		}
+		like := likenessOf(h.Sys, m)
+		for _, sender := range slices.Backward(senders) {
+			for _, message := range sender.Sent {
+				v := m
+				v.Agent, v.Message = int(h.Sys.Receivers[message]), int(message)
+				if v.Message != m.Message && likenessOf(h.Sys, v) == like && !yield(v) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // isInconsistent reports whether a state violates any property, so that no search continues from there.

@@ -53,7 +53,7 @@ func (r *fairRuns) follow(g *goal, start int32, moves []global.Move) (*trial, er
 		}
 		var move global.Move
 		err := r.at(t.at, func() (err error) {
-			move, moves, err = r.firstPossible(&t.at.State, moves)
+			move, moves, err = r.firstPossible(&t.at.State, moves, nil)
 			return err
 		})
 		if err != nil || move.Effect == nil {
