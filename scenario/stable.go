@@ -23,7 +23,10 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 		hasOtherProof := r.Effort.Proved != nil && wanted != explorer.Violated
 		isForbidden := caveats.Fails(r) && c.Want.acceptsSample()
 		hasOnlyOtherDetails := c.Want.statesDetails() && (wanted == "" || wanted == r.Verdict) && !isForbidden
-		return o.Effort > 0 && (hasOtherProof || isProvedUntested || hasOnlyOtherDetails)
+		if o.Effort == 0 { // the search was endless, so a second one ends only at a violation
+			return hasOnlyOtherDetails && hasFiniteViolation(&c.System, r)
+		}
+		return hasOtherProof || isProvedUntested || hasOnlyOtherDetails
 	case o.Effort > 0 && r.Violation != nil && c.Want.statesDetails(): // in an earlier release, the head start can have ended first
 		return wanted == "" || wanted == r.Verdict
 	case o.NoReduction:

@@ -35,6 +35,29 @@ func TestExpectationsOfEarlierReleases(t *testing.T) {
 	}
 }
 
+func TestAStatedPathIsSearchedAgain(t *testing.T) {
+	short := &explorer.Report{Verdict: explorer.Violated, Violation: &explorer.Violation{Moves: 3}}
+	hunted := *short
+	hunted.Effort = &explorer.Effort{}
+	path := Want{Moves: new(5)}
+	for name, c := range map[string]struct {
+		Case
+		report     *explorer.Report
+		isRepeated bool
+	}{
+		"an effort":              {Case{Options: explorer.Options{Effort: 1}, Want: path}, &hunted, true},
+		"its head start":         {Case{Options: explorer.Options{Effort: 1}, Want: path}, short, true},
+		"an endless search":      {Case{Options: explorer.Options{AnyPath: true}, Want: path}, &hunted, true},
+		"the same, without path": {Case{Want: path}, &explorer.Report{Verdict: explorer.Holds, Effort: &explorer.Effort{}}, false},
+		"a single search":        {Case{Want: path}, short, false},
+		"another verdict":        {Case{Options: explorer.Options{Effort: 1}, Want: Want{Verdict: explorer.Holds, States: 9}}, short, false},
+	} {
+		if got := canDifferWhenStable(c.Case, c.report); got != c.isRepeated {
+			t.Errorf("%s: it is searched again: %t", name, got)
+		}
+	}
+}
+
 // dial is a lock that opens after seven right keys. A wrong key jams it.
 type dial struct{}
 
