@@ -276,6 +276,7 @@ func (r *reporter) violation(i int) (*Violation, error) {
 		return nil, err
 	}
 	v := &Violation{Property: p.Name, Moves: len(path.Moves), Start: r.startShown(path), State: r.names.State(r.Sys.End(path).Agents)}
+	v.IsShortest = p.Lasso == nil && r.FindsNearest()
 	if p.Lasso != nil {
 		v.Reason, v.LoopFrom = p.Lasso.Reason(), p.Lasso.From
 	} else if v.Reason, err = walked.reason(p); err != nil {
@@ -306,7 +307,7 @@ func (r *reporter) addPanic(report *Report) error {
 	if p == nil {
 		return nil
 	}
-	v := &Violation{Property: noPanic, Reason: p.Err.Error(), Path: []trace.Step{}}
+	v := &Violation{Property: noPanic, Reason: p.Err.Error(), Path: []trace.Step{}, IsShortest: r.FindsNearest()}
 	if r.Starts != nil {
 		path := r.PathToPanic()
 		path, _ = r.withoutNeedlessFaults(path, len(path.Moves))

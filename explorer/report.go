@@ -165,6 +165,11 @@ type Violation struct {
 	Path     []trace.Step `json:"path"`
 	LoopFrom *int         `json:"loop_from"` // index of the first move that repeats for ever, for a property of infinite runs; nil if the path ends
 
+	// IsShortest reports that the system of the report certainly has no shorter path to a violation of
+	// Property. If it is false, the path can still be a shortest one. It is always false for a property
+	// of infinite runs, with Options.Shift, and in the reports of v0.1.9 and earlier releases.
+	IsShortest bool `json:"shortest,omitempty"`
+
 	// Start is the start of the path, if the system has several starts.
 	Start map[model.ID]string `json:"start,omitzero"`
 	State string              `json:"state"` // label of the last state

@@ -118,7 +118,7 @@ type Want struct {
 	// The nearest violation.
 	Property string   // the name of the violated property
 	Reason   string   // the error of the property
-	Moves    *int     // the length of the shortest path
+	Moves    *int     // the length of the path; see explorer.Violation.IsShortest
 	Path     []string // the labels of the moves; empty but not nil: the start state violates the property
 	LoopFrom *int     // the index in Path at which the infinite loop starts
 	EndsIn   string   // the label of the last state

@@ -43,6 +43,18 @@ func (s *Search) Worst() int {
 	return worst
 }
 
+// FindsNearest reports whether it is certain that no path to a violation of a property, or to a
+// panic, is shorter than the one that the search has found. It says nothing about lassos.
+//
+// A search breadth first completes each level before the next, and neither symmetry nor the removal
+// of dead messages changes a distance. But a limit can end it before it has confirmed that they are
+// dead, or has made up for a wrong guess. A shift is only tested with some amounts.
+func (s *Search) FindsNearest() bool {
+	hasGuessed := s.Reduced || s.WrongGuesses > 0
+	isUnconfirmed := hasGuessed && s.Cut.IsMidway()
+	return s.Found != nil && !isUnconfirmed && s.Shift == nil
+}
+
 // MustRepeatFor reports whether the results of a property so far are void, because user code has read a network without dead messages. The
 // search will start again with all messages.
 func (s *Search) MustRepeatFor(p *property.Property) bool {

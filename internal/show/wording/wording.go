@@ -85,7 +85,22 @@ func notes(r *explorer.Report, reader knob.Reader) (lines []string) {
 			lines = append(lines, line)
 		}
 	}
+	if mayHaveShorterPath(r) {
+		lines = append(lines, "Note: a shorter path may exist")
+	}
 	return lines
+}
+
+// mayHaveShorterPath reports whether a reader should be told that the path of a report need not be a
+// shortest one. A single search breadth first needs no such note: the report of an earlier release
+// lacks IsShortest although its path is a shortest one, and a detour to a loop has a note of its own.
+func mayHaveShorterPath(r *explorer.Report) bool {
+	v := r.Violation
+	if v == nil || v.IsShortest || v.Moves == 0 || isService(r) {
+		return false
+	}
+	isOtherOrder := r.Search == explorer.DFS.String() || r.Search == explorer.Random.String()
+	return isOtherOrder || r.Effort != nil || v.IsOnlyAsPlainGo
 }
 
 // open returns Result.Open.
