@@ -145,7 +145,7 @@ func (agentsSubject) Search(c *command.Call, sys *model.System, o explorer.Optio
 	if processes > 0 || machines > 0 {
 		return exploreTogether(c, sys, o, processes, machines)
 	}
-	return explorer.Explore(c.Context, *sys, o)
+	return explorer.Explore(strictContext(c), *sys, o)
 }
 
 // showProgress makes a search show its progress on standard error, except with --quiet. The caller

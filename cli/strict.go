@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
@@ -33,6 +34,14 @@ func acceptedCaveats(c *command.Call) (accepted []explorer.Caveat) {
 		c.Check(command.Hintf("add --strict", "--accept: no caveat fails this command anyway"))
 	}
 	return accepted
+}
+
+// strictContext returns the context for the search of a command, which can lack the flag --strict.
+func strictContext(c *command.Call) context.Context {
+	if !c.Has("strict") || !c.Bool("strict") {
+		return c.Context
+	}
+	return caveats.Strict(c.Context, acceptedCaveats(c))
 }
 
 // setStatus sets the exit status for a report. If only --strict makes the command fail, it returns a line that says why.

@@ -67,6 +67,8 @@ func TestEffortDoesNotDependOnImportPaths(t *testing.T) {
 		{schedule.BreadthFirst, never},
 		{schedule.BreadthFirst, 3}, // the symmetry chooses among the paths
 		{schedule.Hunting, never},
+		{schedule.DirectWalks, never},
+		{schedule.WithoutFaults, never},
 	} {
 		differenceWith := func(o explorer.Options) string {
 			short := spend(t, spreadingHearsay[time.Month](c.hops), o, 2*littleWork, only(c.strategy))
@@ -77,7 +79,8 @@ func TestEffortDoesNotDependOnImportPaths(t *testing.T) {
 		if diff := differenceWith(explorer.Options{}); diff != "" {
 			t.Errorf("%s, with %d hops (-short +long import path):\n%s", c.strategy, c.hops, diff)
 		}
-		if c.hops == never && differenceWith(explorer.Options{StableCounts: true}) == "" {
+		isStable := c.strategy == schedule.BreadthFirst || c.strategy == schedule.Hunting
+		if isStable && c.hops == never && differenceWith(explorer.Options{StableCounts: true}) == "" {
 			t.Errorf("%s: with StableCounts, the import path must count as in earlier releases", c.strategy)
 		}
 	}

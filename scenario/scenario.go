@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/sys/sweeps"
@@ -188,6 +189,9 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration, 
 	c.System.Properties = c.System.AllProperties()
 	ctx, options, limit, cancel := limited(sweeps.Scope(interrupt), t, withDiagrams(c.Options), left)
 	defer cancel()
+	if c.Want.Strict {
+		ctx = caveats.Strict(ctx, c.Want.accepted())
+	}
 	options.IfEndless = ifEndless(c)
 	options.AnyPath = options.AnyPath || !c.Want.statesDetails()
 	if shortens := options.Search == explorer.Random || options.Effort > 0; shortens && limit > 0 {

@@ -1,8 +1,6 @@
 package effort
 
 import (
-	"maps"
-
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
@@ -15,8 +13,8 @@ import (
 // plannedHunt is a hunt in the system.
 type plannedHunt struct {
 	Task
-	order     string          // the result of hunt.Hunt
-	suspected map[string]bool // the properties that had a stall when it was planned
+	order   string       // the result of hunt.Hunt
+	options hunt.Options // as the findings were when it was planned
 }
 
 // hunt is the strategy that looks for a violation in the orders of package hunt.
@@ -56,13 +54,13 @@ func (e *Effort) walkLong(t *Turn) error {
 
 // planHunt returns the hunt with a number. The first is short.
 func (e *Effort) planHunt(t *Turn, n int) *plannedHunt {
-	h := &plannedHunt{suspected: e.suspected()}
+	h := &plannedHunt{options: e.optionsOfHunt(n)}
 	h.Task = Task{System: e.System, Properties: e.Properties, Work: t.Unit, Seed: t.Seed<<16 + uint64(n)}
 	if n == 0 {
 		h.Work = firstHunt.Of(t.Unit)
 	}
 	h.Explore = func(s *search.Search) (err error) {
-		h.order, err = hunt.Hunt(s, hunt.Options{Shift: t.Shift, Suspected: h.suspected})
+		h.order, err = hunt.Hunt(s, h.options)
 		return err
 	}
 	return h
@@ -74,7 +72,7 @@ func (e *Effort) nextHunt(t *Turn, n int) (h *plannedHunt, b *background) {
 	if e.Spare == 0 {
 		return e.planHunt(t, n), nil
 	}
-	if len(t.ahead) > 0 && !maps.Equal(t.ahead[0].hunt.suspected, e.suspected()) {
+	if len(t.ahead) > 0 && !t.ahead[0].hunt.options.Equal(e.optionsOfHunt(n)) {
 		t.discardAhead()
 	}
 	h = e.planHunt(t, n)
@@ -117,13 +115,17 @@ func (e *Effort) endHunt(t *Turn, slot int, s *search.Search, failure error, fin
 	return s.Cut != nil && s.Cut.Name == search.OutOfWork, nil
 }
 
-// suspected returns the properties that have a stall.
-func (e *Effort) suspected() map[string]bool {
-	names := map[string]bool{}
+// optionsOfHunt returns those of the hunt with a number.
+func (e *Effort) optionsOfHunt(n int) hunt.Options {
+	o := hunt.Options{Shift: e.session.Shift, Suspected: map[string]bool{}, OnlyRuns: !e.IsStable && e.lacksOnlyLiveness()}
 	for _, p := range e.Properties {
-		names[p.Name] = e.answer.Stalls[p.Name] != nil
+		o.Suspected[p.Name] = e.answer.Stalls[p.Name] != nil
+		// The first hunt also counts the walks that reach a sometimes property, for the report.
+		if p.Kind == model.KindSometimes && (n == 0 || !e.found.Properties[p.Name].IsReached) {
+			o.OnlyRuns = false
+		}
 	}
-	return names
+	return o
 }
 
 // lacksOnlyLiveness reports whether some property can still be violated, and each such property is

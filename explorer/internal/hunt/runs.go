@@ -55,6 +55,9 @@ func newFairRuns(h *hunter, o Options) (*fairRuns, error) {
 	if r.goals == nil {
 		return nil, nil
 	}
+	if r.walker.hasFaults && !h.StableCounts {
+		r.walker.burst = &burst{sent: map[string]bool{}}
+	}
 	r.confirmingWork = longRuns[len(longRuns)-1]
 	if h.MaxWork > 0 { // it stays in proportion to a very short hunt
 		r.confirmingWork = min(r.confirmingWork, 4*h.MaxWork)

@@ -52,7 +52,7 @@ type Facts struct {
 	Ladder *Ladder  // the one that decides where the work goes, or nil
 
 	Fails     bool // a violation is known, but its path is not
-	HasDoubts bool // the report would have a caveat, or an untested property
+	HasDoubts bool // a test would fail for a caveat, or for something untested
 }
 
 // Ladder describes a strategy that searches smaller settings.

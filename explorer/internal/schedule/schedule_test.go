@@ -54,6 +54,11 @@ func (s *simulation) finish() map[Kind]int {
 	for p := range s.Phases(func() Facts { return s.facts }) {
 		s.run(p)
 	}
+	return s.slices()
+}
+
+// slices counts those of the whole effort so far.
+func (s *simulation) slices() map[Kind]int {
 	got := map[Kind]int{}
 	for _, a := range s.accounts {
 		got[a.Kind] += int(a.Work / slice)

@@ -36,6 +36,7 @@ var inward = []string{
 	"internal/sys/memory",
 	"internal/sys/pace",
 	"internal/sys/goflags",
+	"internal/sys/strict",
 	"internal/sys/sweeps",
 	"internal/call",
 	"live",

@@ -4,12 +4,14 @@ package caveats
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/sys/strict"
 )
 
 // Kinds returns all kinds, in the order of the manual.
@@ -85,6 +87,13 @@ func Unaccepted(list, accepted []explorer.Caveat) []explorer.Caveat {
 			name := cmp.Or(a.Timer, a.Property)
 			return a.Kind == c.Kind && (name == "" || name == NameOf(c))
 		})
+	})
+}
+
+// Strict returns a context for the searches of a test that fails on each caveat but the accepted ones.
+func Strict(ctx context.Context, accepted []explorer.Caveat) context.Context {
+	return strict.With(ctx, func(kind, name string) bool {
+		return len(Unaccepted([]explorer.Caveat{{Kind: explorer.CaveatKind(kind), Property: name}}, accepted)) > 0
 	})
 }
 

@@ -30,3 +30,11 @@ func neutralTag(t reflect.Type) string {
 	}
 	return neutralPath + "." + baseName(t)
 }
+
+// NewShortTypes returns empty Types whose tags name no packages, for encodings that are never stored.
+// They need no [Codec.Neutral]. Types of different packages can share a name; see [Types].
+func NewShortTypes() *Types {
+	ts := NewTypes()
+	ts.name = baseName
+	return ts
+}

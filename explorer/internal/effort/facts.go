@@ -1,13 +1,17 @@
 package effort
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/internal/sys/strict"
+	"github.com/caulk-go/caulk/model"
 )
 
-// This file finds the prover whose method has won in smaller settings, for the schedule.
+// This file gives the schedule its facts, above all the prover whose method has won in smaller settings.
 
 // method is a search that can prove a system.
 type method struct {
@@ -54,7 +58,7 @@ func (e *Effort) facts() schedule.Facts {
 	for _, t := range e.turns {
 		t.IsNeeded = t.IsNeeded || (t.isNeeded != nil && t.isNeeded(e))
 	}
-	f := schedule.Facts{Fails: e.found.Fails(), HasDoubts: e.decision.HasDoubts()}
+	f := schedule.Facts{Fails: e.found.Fails()}
 	expected := e.expected
 	if lead := e.lead(); lead != nil {
 		expected = lead.winner
@@ -64,5 +68,21 @@ func (e *Effort) facts() schedule.Facts {
 	if winner := e.favourite(expected); winner != nil {
 		f.Winner = &winner.Account
 	}
+	return f
+}
+
+// lastFacts is facts for the end of the effort.
+func (e *Effort) lastFacts() schedule.Facts {
+	d := &e.decision
+	isUntested := func(r verdict.Result) bool {
+		isUnsampled := r.Kind.Liveness() && e.found.Sample.Runs[r.Name] == 0
+		isOpen := r.Verdict == verdict.Incomplete && r.Kind != model.KindSometimes
+		return r.Verdict == verdict.Untested || (isOpen && (r.Tested == 0 || isUnsampled))
+	}
+	failsTest := func(c verdict.Caveat) bool {
+		return strict.Fails(e.session.Ctx, string(c.Kind), cmp.Or(c.Property, c.Timer))
+	}
+	f := e.facts()
+	f.HasDoubts = slices.ContainsFunc(d.Properties, isUntested) || slices.ContainsFunc(d.Caveats, failsTest)
 	return f
 }

@@ -12,7 +12,7 @@ func TestShortTypesHaveNoImportPaths(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const tag = "[]canonical.shortNamed[*canonical.Codec]"
+	const tag = "[]shortNamed[*Codec]"
 	got, err := codec.Append(nil, []shortNamed[*Codec]{})
 	if want := string(rune(len(tag))) + tag + "\x00"; string(got) != want || err != nil {
 		t.Errorf("the encoding is %q, want %q; the error is %v", got, want, err)

@@ -1,0 +1,57 @@
+package schedule
+
+import "testing"
+
+// ladderBelow returns an effort whose ladder gets all slices that it can get. The forecast for the
+// system is a number of efforts.
+func ladderBelow(terms Terms, forecast float64, samplers ...Kind) *simulation {
+	s := simulate(terms, append([]Kind{BreadthFirst, SmallerSearch}, samplers...)...)
+	s.facts.Ladder = &Ladder{Account: s.find(SmallerSearch), OfWhole: forecast * float64(unit)}
+	return s
+}
+
+func TestSamplersBorrowFromTheSmallerSettings(t *testing.T) {
+	// Without a loan, the hunts have 6/14 of the effort. The ladder has 4/14, and seven eighths of as much again.
+	const hunts, list, ladder = 429, 40, 531
+	for name, c := range map[string]struct {
+		forecast          float64
+		hasDoubts, fails  bool
+		borrowed, notPaid int
+	}{
+		"out of reach":               {forecast: 50, borrowed: 400, notPaid: 400},
+		"in reach":                   {forecast: 0.9, borrowed: 125},
+		"a test would fail":          {forecast: 50, hasDoubts: true, borrowed: 400},
+		"a violation without a path": {forecast: 50, fails: true, borrowed: 400},
+	} {
+		s := ladderBelow(level(AtAnything), c.forecast, Hunting)
+		for p := range s.Phases(func() Facts { return Facts{Ladder: s.facts.Ladder, HasDoubts: c.hasDoubts, Fails: c.fails} }) {
+			s.run(p)
+		}
+		got := s.slices()
+		provers := map[Kind]int{Hunting: got[Hunting], SmallerSearch: got[SmallerSearch] + got[BreadthFirst]}
+		wantSlices(t, name, provers, map[Kind]int{Hunting: hunts + c.borrowed, SmallerSearch: ladder + list - c.notPaid}, 2)
+		if got[BreadthFirst] < list-1 {
+			t.Errorf("%s: the prover of the system has lent slices, and has only %d", name, got[BreadthFirst])
+		}
+	}
+}
+
+func TestALoanGoesToTheWalksAndTheSearchWithoutFaults(t *testing.T) {
+	s := ladderBelow(level(AtAnything), 50, Hunting, DirectWalks, WithoutFaults)
+	s.finish()
+	borrowed := map[Kind]int{}
+	for _, a := range s.accounts {
+		borrowed[a.Kind] = int(a.borrowed / slice)
+	}
+	wantSlices(t, "as a loan", borrowed, map[Kind]int{DirectWalks: 267, WithoutFaults: 133}, 2)
+}
+
+func TestNothingIsLentForAProofOrWithStableTerms(t *testing.T) {
+	for _, terms := range []Terms{level(AtProof), level(AtAnything).Stable()} {
+		s := ladderBelow(terms, 50, Hunting)
+		s.finish()
+		if s.lent() > 0 {
+			t.Errorf("%+v: %d slices are lent", terms, s.lent()/slice)
+		}
+	}
+}
