@@ -140,7 +140,7 @@ func (diarist) Actions() (all []model.Action[[]int, int]) {
 func walkWithDiarist(t *testing.T, o explorer.Options) *explorer.Report {
 	anything := model.EachAgent("p", func(model.ID, []int) error { return nil })
 	sys := model.System{Agents: []model.Node{model.Of(diarist{})}, Properties: []model.Property{anything}}
-	return spend(t, sys, o, 40*littleWork, only(effort.DirectWalks))
+	return spend(t, sys, o, 40*littleWork, only(schedule.DirectWalks))
 }
 
 func TestDirectWalksGoOnWithLittleMemory(t *testing.T) {

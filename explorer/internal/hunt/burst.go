@@ -8,16 +8,22 @@ import "github.com/caulk-go/caulk/explorer/internal/global"
 // So the walk is calm until it has sent some distinct message bodies, which measure its progress. Its
 // faults then follow at once, and it ends a few moves later.
 type burst struct {
-	sent map[string]bool // the bodies
-	calm int             // how many more are sent before the faults; 0 in an ordinary walk
+	sent  map[string]bool // the bodies
+	walks int             // so far
+	calm  int             // how many more are sent before the faults; 0 in an ordinary walk
 }
+
+// ordinaryWalks is the number of walks before the first burst. If early faults show a bug, its path
+// is shorter; see TestAHuntFindsABlockedRun.
+const ordinaryWalks = 16
 
 // planBurst changes every second plan to one with a burst.
 func (w *walker) planBurst() {
 	b := w.burst
 	clear(b.sent)
 	b.calm = 0
-	if w.rng.IntN(2) == 0 {
+	b.walks++
+	if b.walks <= ordinaryWalks || b.walks%2 == 0 {
 		return
 	}
 	b.calm = 1 + w.rng.IntN(oneOf(w.rng, 16, 32))

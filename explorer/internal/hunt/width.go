@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"math/rand/v2"
 	"slices"
 
@@ -15,20 +14,22 @@ import (
 // Planning Problems", ECAI 2012.
 //
 // The first path to a pair can be the wrong one. So if no state is left, Width begins again, and
-// breaks ties in another way. It ends at a violation or a limit.
+// breaks ties in another way. It ends at a violation, at a limit, or after a pass that has met no
+// new part.
 func Width(s *search.Search) error {
 	return run(s, func(h *hunter) error {
 		w := &width{hunter: h, rng: rand.New(rand.NewPCG(h.Seed, 6)), novelty: newNovelty(h)}
-		for {
-			h.Charge(search.Move, 1) // a round without a move takes time, too
-			if err := cmp.Or(w.round(), h.poll()); err != nil {
+		for known := -1; len(w.novelty.parts) > known; {
+			known = len(w.novelty.parts)
+			if err := w.pass(); err != nil {
 				return err
 			}
 		}
+		return nil
 	}, (*hunter).shortenPath)
 }
 
-// width is the state of Width. A round expands one state.
+// width is the state of Width.
 type width struct {
 	*hunter
 	rng     *rand.Rand
@@ -41,25 +42,24 @@ type width struct {
 	spare     global.State
 }
 
-func (w *width) round() error {
-	const ofTrail = 200 // bytes, with the earlier moves that only this path has
-	w.StoredBytes = w.novelty.bytes() + ofTrail*int64(len(w.queue))
-	if len(w.queue) == 0 {
-		w.begin()
-		return nil
-	}
-	next := w.queue[0]
-	w.queue[0], w.queue = nil, w.queue[1:]
-	return w.expand(w.positionAfter(next))
-}
-
-func (w *width) begin() {
+// pass searches from the starts until no novel state is left.
+func (w *width) pass() error {
 	w.novelty.forget()
 	for i := range w.starts {
 		if p := w.start(i); w.visit(p) {
 			w.queue = append(w.queue, p.trail)
 		}
 	}
+	for len(w.queue) > 0 && !w.IsOver() {
+		const ofTrail = 200 // bytes, with the earlier moves that only this path has
+		w.StoredBytes = w.novelty.bytes() + ofTrail*int64(len(w.queue))
+		next := w.queue[0]
+		w.queue[0], w.queue = nil, w.queue[1:]
+		if err := w.expand(w.positionAfter(next)); err != nil {
+			return err
+		}
+	}
+	return w.poll()
 }
 
 // expand queues the novel successors of a position.

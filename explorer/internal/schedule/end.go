@@ -49,7 +49,7 @@ func (s *Schedule) HasReached(p Phase, unpaid cost.Work) bool {
 func (s *Schedule) Phases(facts func() Facts) iter.Seq[Phase] {
 	return func(yield func(Phase) bool) {
 		first := Until(s.Limit)
-		first.lends = s.Aim != AtProof && !s.IsStable
+		first.lends = s.lends()
 		if !yield(first) {
 			return
 		}
@@ -62,9 +62,8 @@ func (s *Schedule) Phases(facts func() Facts) iter.Seq[Phase] {
 		if s.owesProvers(facts()) && !yield(s.repayment()) {
 			return
 		}
-		// A test that wants a violation can rely on a hunt that needs nearly all of its allowance.
-		if hunts := s.find(Hunting); hunts != nil && s.Aim == AtViolation && s.Limit > s.Work {
-			yield(s.huntsUpTo(hunts.paid()))
+		if s.Aim == AtViolation && s.Limit > s.Work {
+			yield(s.refundOfWalks())
 		}
 	}
 }
@@ -87,7 +86,7 @@ func (s *Schedule) refundOfDiagrams() Phase {
 // owesProvers reports whether the loan of the samplers can have cost a result: the proof of the
 // system is in reach, or a test would fail.
 func (s *Schedule) owesProvers(f Facts) bool {
-	return !s.isOutOfReach(f) || f.Fails || f.HasDoubts || s.Aim == AtViolation
+	return !s.isOutOfReach(f) || f.Fails || f.HasDoubts
 }
 
 // repayment gives the provers and the smaller settings the work that the samplers have borrowed.
@@ -95,6 +94,16 @@ func (s *Schedule) repayment() Phase {
 	p := Until(s.Spent() + s.lent())
 	p.includes = func(a *Account) bool { return !a.Kind.samples() }
 	return p
+}
+
+// refundOfWalks gives the hunts as much as the direct walks have had. A test that wants a violation
+// can rely on a hunt that needs nearly all of its allowance.
+func (s *Schedule) refundOfWalks() Phase {
+	hunts, walks := s.find(Hunting), s.find(DirectWalks)
+	if hunts == nil || walks == nil {
+		return Until(0)
+	}
+	return s.huntsUpTo(hunts.Work + walks.received)
 }
 
 // enoughHunts lets the hunts go on until they have had two thirds of some work. A test that wants no

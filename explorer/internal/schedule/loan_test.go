@@ -46,8 +46,8 @@ func TestALoanGoesToTheWalksAndTheSearchWithoutFaults(t *testing.T) {
 	wantSlices(t, "as a loan", borrowed, map[Kind]int{DirectWalks: 267, WithoutFaults: 133}, 2)
 }
 
-func TestNothingIsLentForAProofOrWithStableTerms(t *testing.T) {
-	for _, terms := range []Terms{level(AtProof), level(AtAnything).Stable()} {
+func TestNothingIsLentForAWantedVerdictOrWithStableTerms(t *testing.T) {
+	for _, terms := range []Terms{level(AtProof), level(AtViolation), level(AtAnything).Stable()} {
 		s := ladderBelow(terms, 50, Hunting)
 		s.finish()
 		if s.lent() > 0 {

@@ -160,7 +160,7 @@ func TestOnlyHuntsPayForOtherSearchesForViolations(t *testing.T) {
 	wantSlices(t, "without an aim", s.finish(), map[Kind]int{BreadthFirst: 400, Hunting: 300, DirectWalks: 150, WithoutFaults: 150}, 4)
 
 	s = simulate(level(AtViolation), BreadthFirst, Hunting, DirectWalks, WithoutFaults)
-	wantSlices(t, "with an aim", s.finish(), map[Kind]int{BreadthFirst: 231, Hunting: 2769, DirectWalks: 692, WithoutFaults: 692}, 4)
+	wantSlices(t, "with an aim", s.finish(), map[Kind]int{BreadthFirst: 231, Hunting: 2077, DirectWalks: 692, WithoutFaults: 692}, 4)
 }
 
 func TestAnUnfinishedDiagramIsRefunded(t *testing.T) {

@@ -95,6 +95,12 @@ func (s *Schedule) borrowerFrom(runner *Account, p Phase, f Facts) *Account {
 	return nil
 }
 
+// lends reports whether an effort makes such loans. One that aims at a violation has little to lend,
+// and needs the smaller settings for their bugs.
+func (s *Schedule) lends() bool {
+	return !s.IsStable && (s.Aim == AtAnything || s.Aim == AtNoViolation)
+}
+
 // isOutOfReach reports whether a proof of the system would take more than the effort has had, and
 // more than an effort of 1. Forecasts err on the low side.
 func (s *Schedule) isOutOfReach(f Facts) bool {
