@@ -60,6 +60,23 @@ func allLogs(length int) model.System {
 	return model.System{Agents: agents, Network: model.Set, Properties: []model.Property{isWhole}}
 }
 
+// withEnd adds two properties to allLogs. Only the list and the diagram of all runs can prove the one of ends.
+func withEnd(sys model.System) model.System {
+	isOpen := model.Always("only an open session has a log", func(v model.View) error {
+		if s := model.StateOf[session](v, 2); len(s.Log) > 0 && !s.IsOpen {
+			return errors.New("it is closed")
+		}
+		return nil
+	})
+	sys.Properties = append(sys.Properties, isOpen, model.AtEnd("the log is confirmed", func(v model.View) error {
+		if !model.StateOf[bool](v, 1) {
+			return errors.New("it is not")
+		}
+		return nil
+	}))
+	return sys
+}
+
 type (
 	client  struct{} // its state says whether the log is confirmed
 	server  struct{ length int }

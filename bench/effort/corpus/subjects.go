@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -45,7 +46,7 @@ import (
 
 // names returns those of all tests. Each begins with what its test wants: "holds/", "violated/",
 // "sample/" or "twins/". One that begins with "smaller/" wants a violation, which is much easier to
-// find in a smaller setting. One that begins with "part/" wants a proof in some smaller setting.
+// find in a smaller setting. One that begins with "part/" has no aim, and wants a proof of some setting.
 // For "recall/", see recall.go.
 func names() []string {
 	all := slices.Concat(slices.Collect(maps.Keys(cases())), slices.Collect(maps.Keys(pairs())))
@@ -72,6 +73,7 @@ func cases() map[string]scenario.Case {
 	add("sample/", scenario.Want{NoViolation: true}, unproved())
 	add("part/", provesPart("one leader", "terms", 2), map[string]explorer.Twin{"reconfig": variant(&reconfig.Algorithm, 1)})
 	add("part/", provesPart("nothing lost", "changes", 1), map[string]explorer.Twin{"queue": with(&queue.Algorithm, nil)})
+	add("part/", provesWhole(), map[string]explorer.Twin{"alllogs": {System: withEnd(allLogs(8))}})
 	return all
 }
 
@@ -93,6 +95,16 @@ func provesPart(property, param string, least int) scenario.Want {
 	}}
 }
 
+// provesWhole is provesPart for all properties in the system itself.
+func provesWhole() scenario.Want {
+	return scenario.Want{Check: func(r *explorer.Report) error {
+		if r.Verdict != explorer.Holds {
+			return errors.New("the system is not proved")
+		}
+		return nil
+	}}
+}
+
 func correct() map[string]explorer.Twin {
 	fiveServers := included("raft", model.Config{Agents: 5})
 	sys := &fiveServers.System
@@ -101,31 +113,32 @@ func correct() map[string]explorer.Twin {
 	smallISR := with(isr.Algorithm, map[string]int{"producers": 1, "versions": 3})
 	smallISR.System.Budgets[model.Restarts] = 0
 	return map[string]explorer.Twin{
-		"abd":        withFaults(included("abd", model.Config{})),
-		"alllogs":    {System: allLogs(8)},
-		"assign2":    with(&assign.Algorithm, nil),
-		"assign3":    with(&assign.Algorithm, map[string]int{"workers": 3}),
-		"sequencer":  variant(sequencer.Algorithm(), 1),
-		"diverge":    variant(&diverge.Algorithm, 1),
-		"handoff":    variant(&handoff.Algorithm, 1),
-		"standby":    variant(&standby.Algorithm, 1),
-		"txn":        variant(&txn.Algorithm, 1),
-		"mark5":      rivals(),
-		"election4":  included("election", model.Config{Agents: 4}),
-		"fencing3":   {System: fencing.System(true, 3, 2)},
-		"ibft":       variant(&ibft.Algorithm, 1),
-		"isr-small":  smallISR,
-		"leaseread5": included("leaseread", model.Config{Agents: 5}),
-		"mark7":      withFaults(included("mark7", model.Config{})),
-		"master":     withFaults(included("master", model.Config{})),
-		"raft4":      withFaults(included("raft", model.Config{Agents: 4})),
-		"raft5":      fiveServers,
-		"serialread": {System: serialread.System(true, false)},
-		"timetravel": variant(&timetravel.Algorithm, 1),
-		"twophase9":  twoPhase(9),
-		"twophase11": twoPhase(11),
-		"twophase12": twoPhase(12),
-		"zab":        withFaults(included("zab", model.Config{})),
+		"abd":           withFaults(included("abd", model.Config{})),
+		"alllogs":       {System: allLogs(8)},
+		"assign2":       with(&assign.Algorithm, nil),
+		"assign3":       with(&assign.Algorithm, map[string]int{"workers": 3}),
+		"sequencer":     variant(sequencer.Algorithm(), 1),
+		"diverge":       variant(&diverge.Algorithm, 1),
+		"handoff":       variant(&handoff.Algorithm, 1),
+		"standby":       variant(&standby.Algorithm, 1),
+		"txn":           variant(&txn.Algorithm, 1),
+		"mark5":         rivals(),
+		"election4":     included("election", model.Config{Agents: 4}),
+		"fencing3":      {System: fencing.System(true, 3, 2)},
+		"ibft":          variant(&ibft.Algorithm, 1),
+		"isr-small":     smallISR,
+		"leaseread5":    included("leaseread", model.Config{Agents: 5}),
+		"mark7":         withFaults(included("mark7", model.Config{})),
+		"master":        withFaults(included("master", model.Config{})),
+		"raft4":         withFaults(included("raft", model.Config{Agents: 4})),
+		"raft5":         fiveServers,
+		"raft5-budgets": {System: withFaults(included("raft", model.Config{Agents: 5, Params: map[string]int{"terms": 3}})).System}, // no size can be lowered
+		"serialread":    {System: serialread.System(true, false)},
+		"timetravel":    variant(&timetravel.Algorithm, 1),
+		"twophase9":     twoPhase(9),
+		"twophase11":    twoPhase(11),
+		"twophase12":    twoPhase(12),
+		"zab":           withFaults(included("zab", model.Config{})),
 	}
 }
 

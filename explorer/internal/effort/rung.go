@@ -58,12 +58,9 @@ func (c *climber) search(on *smaller.Rung, forecast search.Work) error {
 // begin returns a new effort for a rung.
 func (c *climber) begin(r *rung) *Effort {
 	terms := schedule.ForStrategy(schedule.AtSmaller, c.turn.Unit)
-	terms.HasNotices, terms.SeeksBugs = call.HasNotices(r.result.System), c.seeksBugs()
-	inner := c.turn.begin(r.result.System, r.properties, terms)
-	if last := inner.favourite(c.last); last != nil {
-		last.HasWonLastRung = true
-	}
-	return inner
+	terms.ListLeads = call.HasNotices(r.result.System) && (c.last == nil || c.last.kind == schedule.BreadthFirst)
+	terms.SeeksBugs = c.seeksBugs()
+	return c.turn.begin(r.result.System, r.properties, terms)
 }
 
 // rungOf returns the open rung for one of the ladder, which it begins if necessary.

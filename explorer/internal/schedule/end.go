@@ -59,22 +59,20 @@ func (s *Schedule) Phases(facts func() Facts) iter.Seq[Phase] {
 		if s.Aim != AtNoViolation && !yield(s.refundOfDiagrams()) {
 			return
 		}
-		if s.owesProvers(facts()) && !yield(s.repayment()) {
-			return
-		}
-		if s.Aim == AtViolation && s.Limit > s.Work {
-			yield(s.refundOfWalks())
+		if s.owesProvers(facts()) {
+			yield(s.repayment())
 		}
 	}
 }
 
-// refundOfDiagrams gives the others the work of an unfinished diagram of queues or of all runs, which
-// can be much slower than a list. A system that seems endless gets none, or each would take longer.
+// refundOfDiagrams gives the others the work of an unfinished diagram of queues or of all runs.
+//
+// Row: without it, the effort of part/alllogs ends before its proof.
 func (s *Schedule) refundOfDiagrams() Phase {
 	p := Until(s.Limit)
 	refunded := map[*Account]bool{}
 	for _, a := range s.accounts {
-		if (a.Kind == Skipping || a.Kind == InOrder) && !a.IsOver && !a.seemsEndless {
+		if a.Kind.isSlowDiagram() && !a.IsOver {
 			p.limit += a.Work - a.received
 			refunded[a] = true
 		}
@@ -90,30 +88,19 @@ func (s *Schedule) owesProvers(f Facts) bool {
 }
 
 // repayment gives the provers and the smaller settings the work that the samplers have borrowed.
+// It keeps the promise that a loan costs no proof.
 func (s *Schedule) repayment() Phase {
 	p := Until(s.Spent() + s.lent())
 	p.includes = func(a *Account) bool { return !a.Kind.samples() }
 	return p
 }
 
-// refundOfWalks gives the hunts as much as the direct walks have had. A test that wants a violation
-// can rely on a hunt that needs nearly all of its allowance.
-func (s *Schedule) refundOfWalks() Phase {
-	hunts, walks := s.find(Hunting), s.find(DirectWalks)
-	if hunts == nil || walks == nil {
-		return Until(0)
-	}
-	return s.huntsUpTo(hunts.Work + walks.received)
-}
-
 // enoughHunts lets the hunts go on until they have had two thirds of some work. A test that wants no
 // violation passes by missing one, so the attempts at a proof must not take that from them.
-func (s *Schedule) enoughHunts(work cost.Work) Phase {
+// explorer.AimAtNoViolation promises that.
+func (s *Schedule) enoughHunts(of cost.Work) Phase {
 	const rest cost.Part = 3
-	return s.huntsUpTo(work - rest.Of(work))
-}
-
-func (s *Schedule) huntsUpTo(work cost.Work) Phase {
+	work := of - rest.Of(of)
 	hunts := s.find(Hunting)
 	if hunts == nil {
 		return Until(0)
@@ -133,6 +120,7 @@ func (s *Schedule) IsCutShort() bool {
 
 // Extensions returns the phases with which the effort of a fixed twin begins. The first has its
 // work. Each further one adds as much, and is for a fix that has no proof in any setting yet.
+// explorer.ExploreTwins promises these phases, and those of WholeProof and SampleOfFix.
 func (s *Schedule) Extensions() []Phase {
 	phases := []Phase{Until(s.Work)}
 	for limit := 2 * s.Work; limit <= s.Limit; limit += s.Work {

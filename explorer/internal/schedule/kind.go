@@ -35,17 +35,10 @@ func (k Kind) String() string {
 // Proves reports whether the strategy is a prover: it can prove the system of its effort.
 func (k Kind) Proves() bool { return k == BreadthFirst || (k >= SymbolicSearch && k <= OnSet) }
 
+// isSlowDiagram reports whether the strategy builds a diagram of queues or of all runs, which can be
+// much slower than a list.
+func (k Kind) isSlowDiagram() bool { return k == Skipping || k == InOrder }
+
 // samples reports whether the strategy is a sampler: it looks for a violation on some paths of the
 // system of its effort.
 func (k Kind) samples() bool { return k >= Hunting && k <= WithoutFaults }
-
-// Variant tells the symbolic searches of an effort apart. There are several, because the most
-// relaxed system can be too large where a less relaxed one is not.
-type Variant int
-
-// The variants.
-const (
-	MostRelaxed Variant = iota // also that of every other kind
-	LessRelaxed
-	WithClocks
-)

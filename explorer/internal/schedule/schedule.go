@@ -10,7 +10,10 @@
 //   - end: an effort is a list of phases, each with its strategies and its limit.
 //
 // Only the end depends on the amount of work, so a larger effort continues a smaller one. Stable
-// terms are the exception. Judge a change of any rule by bench/effort/corpus.
+// terms are the exception.
+//
+// Judge a change by bench/effort/corpus. Each rule names the row there that is worse without it,
+// with the seed 0, or else the promise that it keeps.
 package schedule
 
 import (
@@ -22,22 +25,20 @@ import (
 // Account is what the schedule knows of one strategy.
 type Account struct {
 	Kind    Kind
-	Variant Variant
+	IsSpare bool // an earlier strategy has the same kind, and tries a more relaxed system first
 
 	// The strategy reports these facts. Its methods report further ones.
-	Work           cost.Work // that it has done
-	OfCalls        cost.Work // the part of it in calls of handlers
-	IsOver         bool
-	IsNeeded       bool // the cheaper provers have failed, or cannot end the effort
-	HasWonLastRung bool // in the effort for a smaller setting, its method has proved the setting before
-	KnowsWinner    bool // it is a ladder, and some method has clearly won on one of its rungs
+	Work        cost.Work // that it has done
+	OfCalls     cost.Work // the part of it in calls of handlers
+	IsOver      bool
+	IsNeeded    bool // the cheaper provers have failed, or cannot end the effort
+	KnowsWinner bool // it is a ladder, and some method has clearly won on one of its rungs
 
 	weight          float64
 	waited          cost.Work // it counts like work for the order of the slices
 	given, received cost.Work // in the slices that it has passed to others, and in theirs
 	borrowed        cost.Work // the part of received that was meant for the smaller settings
-	seemsEndless    bool
-	isResting       bool // another strategy has its weight
+	isResting       bool      // another strategy has its weight
 }
 
 // isRunning is false for nil.

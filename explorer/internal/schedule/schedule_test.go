@@ -95,13 +95,6 @@ func TestASweepReplacesTheSymbolicSearch(t *testing.T) {
 	wantSlices(t, "afterwards", s.runFor(110), shared, 0)
 }
 
-func TestAProverOfAnEndlessSystemKeepsAQuarter(t *testing.T) {
-	s := simulate(level(AtAnything), BreadthFirst, OnSet)
-	s.runFor(100)
-	s.find(OnSet).SeemsEndless()
-	wantSlices(t, "afterwards", s.runFor(100), map[Kind]int{BreadthFirst: 80, OnSet: 20}, 0)
-}
-
 func TestStrategiesBeginAfterTheirHeadStarts(t *testing.T) {
 	terms := ForUser(AtAnything, unit, 1)
 	terms.HeadStart = 10 * slice
@@ -113,8 +106,6 @@ func TestStrategiesBeginAfterTheirHeadStarts(t *testing.T) {
 		{Account{Kind: Sweep}, 30},
 		{Account{Kind: InOrder}, 150},
 		{Account{Kind: InOrder, IsNeeded: true}, 10},
-		{Account{Kind: SymbolicSearch, Variant: LessRelaxed}, 150},
-		{Account{Kind: OnSet, HasWonLastRung: true}, 0},
 	} {
 		s := simulate(terms, BreadthFirst)
 		s.Join(&c.account)
@@ -129,7 +120,7 @@ func TestStrategiesBeginAfterTheirHeadStarts(t *testing.T) {
 
 func TestTheListLeadsInASmallerSettingWithNotices(t *testing.T) {
 	terms := ForStrategy(AtSmaller, unit)
-	terms.HasNotices = true
+	terms.ListLeads = true
 	s := simulate(terms, BreadthFirst, SymbolicSearch)
 	wantSlices(t, "first", s.runFor(167), map[Kind]int{BreadthFirst: 167}, 0)
 	wantSlices(t, "then", s.runFor(100), map[Kind]int{SymbolicSearch: 100}, 0)
@@ -160,7 +151,7 @@ func TestOnlyHuntsPayForOtherSearchesForViolations(t *testing.T) {
 	wantSlices(t, "without an aim", s.finish(), map[Kind]int{BreadthFirst: 400, Hunting: 300, DirectWalks: 150, WithoutFaults: 150}, 4)
 
 	s = simulate(level(AtViolation), BreadthFirst, Hunting, DirectWalks, WithoutFaults)
-	wantSlices(t, "with an aim", s.finish(), map[Kind]int{BreadthFirst: 231, Hunting: 2077, DirectWalks: 692, WithoutFaults: 692}, 4)
+	wantSlices(t, "with an aim", s.finish(), map[Kind]int{BreadthFirst: 231, Hunting: 1385, DirectWalks: 692, WithoutFaults: 692}, 4)
 }
 
 func TestAnUnfinishedDiagramIsRefunded(t *testing.T) {

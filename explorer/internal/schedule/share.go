@@ -8,6 +8,9 @@ import (
 
 // weights contains the share of the work that a strategy gets, relative to the others, before any
 // is given away. With 0, it does not run.
+//
+// Row: with equal weights, holds/mark5 needs 0.54 efforts, and not 0.37. The stable weights are
+// promised.
 type weights struct {
 	anything, proof, violation, noViolation, smaller float64 // by Aim
 
@@ -29,8 +32,8 @@ var weightsByKind = map[Kind]weights{
 	SmallerFixes:    always(12),
 }
 
-// ofFurtherSymbolic contains the weights of each symbolic search but the first.
-var ofFurtherSymbolic = weights{anything: 2, proof: 2, violation: 1, noViolation: 2, smaller: 1}
+// ofSpare contains the weights of each symbolic search but the first.
+var ofSpare = weights{anything: 2, proof: 2, violation: 1, noViolation: 2, smaller: 1}
 
 func always(w float64) weights {
 	return weights{anything: w, proof: w, violation: w, noViolation: w, smaller: w, stable: w}
@@ -44,8 +47,8 @@ func (s *Schedule) weightOf(a *Account) (weight float64, isUsed bool) {
 		return 0, !s.IsStable && s.Aim != AtSmaller && !isNeedless
 	}
 	w := weightsByKind[a.Kind]
-	if a.Variant != MostRelaxed {
-		w = ofFurtherSymbolic
+	if a.IsSpare {
+		w = ofSpare
 	}
 	weight = [...]float64{AtAnything: w.anything, AtProof: w.proof, AtViolation: w.violation, AtNoViolation: w.noViolation, AtSmaller: w.smaller}[s.Aim]
 	if s.IsStable {
@@ -71,16 +74,11 @@ func (a *Account) setWeight(weight, progress float64) {
 // Waits reports that the strategy has nothing to do in a slice of some work.
 func (a *Account) Waits(work cost.Work) { a.waited += work }
 
-// SeemsEndless reports that the last system which a prover can try seems to be infinite. That is
-// only a guess, so the prover keeps a quarter of its weight.
-func (a *Account) SeemsEndless() {
-	a.setWeight(a.weight/4, a.progress())
-	a.seemsEndless = true
-}
-
 // HasClosedTable reports that a sweep has all steps of the system that a symbolic search is
 // searching, too. The sweep then has the weight of both, until it calls hasEnded. Neither catches up
 // on the time between.
+//
+// Row: holds/assign2 needs 0.37 efforts without it, and not 0.25.
 func (a *Account) HasClosedTable(symbolic *Account) (hasEnded func()) {
 	own := a.weight
 	a.setWeight(own+symbolic.weight, a.progress())

@@ -2,7 +2,7 @@ package schedule
 
 import "github.com/caulk-go/caulk/explorer/internal/cost"
 
-// The parts of an effort of 1 for which the first strategy runs alone.
+// The parts of an effort of 1 for which the search breadth first runs alone.
 const (
 	HeadStart        cost.Part = 15  // with stable terms, a part of the whole effort
 	SmallerHeadStart cost.Part = 400 // in the effort of a strategy
@@ -13,47 +13,38 @@ func (s *Schedule) startOf(a *Account) cost.Work {
 	if a.isResting {
 		return cost.Unlimited
 	}
-	first := s.first()
-	start := s.HeadStart * headStartsBefore(a)
-	switch {
-	case a.IsNeeded:
-		start = s.HeadStart
-	case a == first:
-		start = 0
-	}
-	return max(start, s.leadOfList(a, first))
+	return max(s.HeadStart*headStartsBefore(a), s.leadOfList(a))
 }
 
-// headStartsBefore returns how many head starts a strategy waits for, unless it is the first, or is
+// headStartsBefore returns how many head starts a strategy waits for.
+//
+// The head start is promised: a small system gets the report of a plain search. So is the wait of
+// the sweep, whose calls with impossible pairs can fail a test that the other provers pass early.
+// Diagrams of queues and of all runs are slow, so they wait for an effort of 1 unless they are
 // needed.
+//
+// Row: holds/handoff needs 0.56 efforts. It needs 0.76 if these diagrams never wait, and 1.05 if
+// they always do.
 func headStartsBefore(a *Account) cost.Work {
 	switch {
-	case a.Kind == Skipping, a.Kind == InOrder, a.Variant == LessRelaxed:
-		return 15
+	case a.Kind == BreadthFirst:
+		return 0
 	case a.Kind == Sweep:
 		return 3
+	case a.Kind.isSlowDiagram() && !a.IsNeeded:
+		return cost.Work(HeadStart)
 	}
 	return 1
-}
-
-// first returns the strategy that has the head start, or nil: the search breadth first or, in a
-// smaller setting, the last winner.
-func (s *Schedule) first() *Account {
-	for _, a := range s.accounts {
-		if a.HasWonLastRung {
-			return a
-		}
-	}
-	return s.find(BreadthFirst)
 }
 
 // leadOfList returns the work for which a prover waits for the search breadth first, in a smaller
 // setting with notices. There, diagrams pay only in large settings. In small ones, a race costs more
 // than the list, and misleads the forecasts.
-func (s *Schedule) leadOfList(a, first *Account) cost.Work {
+//
+// Row: part/queue loses its proof without it.
+func (s *Schedule) leadOfList(a *Account) cost.Work {
 	const lead cost.Part = 6
-	isListFirst := first != nil && first.Kind == BreadthFirst
-	if s.Aim == AtSmaller && s.HasNotices && isListFirst && a.Kind.Proves() && a != first {
+	if s.ListLeads && a.Kind.Proves() && a.Kind != BreadthFirst {
 		return lead.Of(s.Unit)
 	}
 	return 0
@@ -62,4 +53,5 @@ func (s *Schedule) leadOfList(a, first *Account) cost.Work {
 // IsSweepDue reports whether the sweep should join an effort beside an endless search. The user has
 // asked for no effort, and the sweep calls handlers with impossible pairs, so that their assertions
 // fire. So it is the last resort: it waits until the others have had an effort of 1, or are over.
+// explorer.IfEndless promises that.
 func (s *Schedule) IsSweepDue(areOthersOver bool) bool { return areOthersOver || s.Spent() >= s.Unit }

@@ -26,15 +26,15 @@ type Terms struct {
 	Work  cost.Work // that the user has asked for
 	Limit cost.Work // at which the effort gives up, apart from extra work
 
-	// HeadStart is the work for which the first strategy runs alone. If a search breadth first ends
-	// by then, the report is that of a plain search.
+	// HeadStart is the work for which the search breadth first runs alone. If it ends by then, the
+	// report is that of a plain search.
 	HeadStart cost.Work
 
 	IsStable bool // see Stable
 
 	// These describe the effort for a smaller setting.
-	HasNotices bool // agents are told of broken connections
-	SeeksBugs  bool // it is not only for a proof, and the search breadth first finds bugs best
+	ListLeads bool // agents are told of broken connections, and no other prover has won the last setting
+	SeeksBugs bool // it is not only for a proof, and the search breadth first finds bugs best
 }
 
 // ForUser returns the terms of an effort that a user has asked for. amount is Options.Effort.

@@ -7,6 +7,8 @@ import "github.com/caulk-go/caulk/explorer/internal/cost"
 // a smaller setting is cheaper. Hunts give only to other searches for violations.
 
 // receiverOf returns the strategy that gets the next slice of another, which can be the same.
+//
+// Row: if the winner gets none, holds/standby needs 1.18 efforts, and not 0.69.
 func (s *Schedule) receiverOf(owner *Account, p Phase, f Facts) *Account {
 	if owner.Kind == Hunting {
 		return s.receiverOfHunts(owner)
@@ -23,6 +25,8 @@ func (s *Schedule) receiverOf(owner *Account, p Phase, f Facts) *Account {
 
 // precedesSystem reports whether a ladder should get more work than the system itself: its setting
 // is cheaper, and it has had less than a multiple of the forecast for the system.
+//
+// Row: twins/preupgrade loses its proof without it.
 func (s *Schedule) precedesSystem(l *Ladder) bool {
 	multiple := 2.0
 	if s.Aim == AtProof && !l.IsOfFix { // only the system itself can pass such a test
@@ -48,10 +52,15 @@ func (s *Schedule) hasGivenEnough(a *Account) bool {
 // scalesBetter reports whether a prover keeps its slices from a winner. A sweep must first close its
 // table. So it loses small settings to the symbolic search, and can still be the only one that
 // proves a large one.
+//
+// Row: holds/raft5-budgets needs 2.71 efforts without it, and not 0.91.
 func scalesBetter(a, winner *Account) bool { return a.Kind == Sweep && winner.Kind == SymbolicSearch }
 
 // receiverOfHunts returns the strategy that gets the next slice of the hunts. The hunts pay for
 // the other samplers, so these cost no proof.
+//
+// Rows: violated/viewchange is missed if the search without faults gets none. If the walks get none,
+// violated/ibft needs 0.24 efforts, and not 0.13.
 func (s *Schedule) receiverOfHunts(hunts *Account) *Account {
 	const faultless cost.Part = 4
 	isBelow := func(a *Account, work cost.Work) bool { return a.isRunning() && a.Work-a.borrowed < work }
@@ -71,9 +80,13 @@ func (s *Schedule) receiverOfHunts(hunts *Account) *Account {
 // its natural size.
 //
 // The ladder also finds the prover that can prove the system. So as long as that proof is in reach,
-// the loan is small enough to be repaid at the end; see repayment.
+// the loan is small enough to be repaid at the end; see repayment. And the ladder lends only while
+// the provers give it their slices, so that a loan delays them all alike. Otherwise they would spend
+// more work before they know the winner, and holds/handoff would need half as much again.
+//
+// Row: recall/natural/rebalance and recall/natural/snapshot are missed without the loan.
 func (s *Schedule) borrowerFrom(runner *Account, p Phase, f Facts) *Account {
-	if !p.lends || runner.Kind != SmallerSearch {
+	if !p.lends || runner.Kind != SmallerSearch || f.Ladder == nil || !s.precedesSystem(f.Ladder) {
 		return nil
 	}
 	most := s.Spent() / 8
