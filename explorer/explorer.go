@@ -169,7 +169,7 @@ func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search,
 	if err != nil {
 		return nil, err
 	}
-	if !o.StableCounts {
+	if o.Effort > 0 && !o.StableCounts { // without an effort, no result depends on the work
 		caller.IgnoreImportPaths()
 	}
 	system := global.System{Table: local.NewTable(sys, caller)}

@@ -24,7 +24,7 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 		isForbidden := caveats.Fails(r) && c.Want.acceptsSample()
 		hasOnlyOtherDetails := c.Want.statesDetails() && (wanted == "" || wanted == r.Verdict) && !isForbidden
 		if o.Effort == 0 { // the search was endless, so a second one ends only at a violation
-			return hasOnlyOtherDetails && hasFiniteViolation(&c.System, r)
+			return hasOnlyOtherDetails && !o.KeepGoing && hasFiniteViolation(&c.System, r)
 		}
 		return hasOtherProof || isProvedUntested || hasOnlyOtherDetails
 	case o.Effort > 0 && r.Violation != nil && c.Want.statesDetails(): // in an earlier release, the head start can have ended first

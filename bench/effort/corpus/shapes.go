@@ -7,7 +7,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// This file has two systems whose shapes are unusual for a protocol: one is very deep, and the states of the other form a tree.
+// This file has systems whose shapes are unusual for a protocol: one is very deep, the states of one form a tree, and one is endless.
 
 type number = model.Message[int]
 
@@ -106,4 +106,29 @@ func (a server) Actions() (actions []model.Action[session, int]) {
 		}})
 	}
 	return actions
+}
+
+// logicalClocks has a ring of agents that pass on their clocks for ever, with a property of infinite runs.
+func logicalClocks() model.System {
+	ticks := model.Eventually("a clock ticks", func(v model.View) bool { return model.StateOf[int](v, 1) > 0 })
+	rises := model.EachChange("clocks rise", func(_ model.ID, before, after int) error {
+		if after < before {
+			return errors.New("one falls")
+		}
+		return nil
+	})
+	return model.System{Agents: slices.Repeat([]model.Node{model.Of(clock{})}, ringSize), Network: model.Fifo, Properties: []model.Property{ticks, rises}}
+}
+
+const ringSize = 3
+
+type clock struct{}
+
+func (clock) Fresh(self model.ID, _ []model.ID, _ int) (int, []number) {
+	return 0, []number{{To: self%ringSize + 1}}
+}
+
+func (clock) Receive(now int, m number) (int, []number) {
+	now = max(now, m.Body) + 1
+	return now, []number{{To: m.To%ringSize + 1, Body: now}}
 }

@@ -199,6 +199,7 @@ func unproved() map[string]explorer.Twin {
 	return map[string]explorer.Twin{
 		"dbft":      variant(&dbft.Algorithm, 1),
 		"isr":       with(isr.Algorithm, nil),
+		"endless":   {System: logicalClocks()},
 		"nonvoter":  variant(&nonvoter.Algorithm, 1),
 		"prevote":   variant(&prevote.Algorithm, 1),
 		"staleisr1": {System: staleisr.System(true, 3, 1, 1)},

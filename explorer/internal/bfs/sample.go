@@ -8,7 +8,6 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/explorer/internal/store"
-	"github.com/caulk-go/caulk/model"
 )
 
 // saving is the number of states in a sample, with their dead messages and without.
@@ -56,9 +55,8 @@ func (s *states) sample(oneIn uint64) []uint64 {
 	digests := make([][]uint64, len(s.Sys.Agents)) // by agent and state
 	for a := range s.Sys.Agents {
 		for i := range s.Sys.Agents[a].States {
-			local := s.Sys.Caller.NeutralLocal(model.ID(a+1), s.Sys.Agents[a].States[i].Bytes)
 			// FNV differs in few bits for similar states, and a sum would keep this.
-			d := [2]uint64{digest([]byte(local)), uint64(a)}
+			d := [2]uint64{digest([]byte(s.Sys.Agents[a].States[i].Bytes)), uint64(a)}
 			digests[a] = append(digests[a], stateset.Hash(&d))
 		}
 	}

@@ -18,18 +18,8 @@ func (e *Effort) walkDirectly(t *Turn) error {
 		return nil
 	}
 	memoBytes := hunt.MostMemoBytes
-
-	// Alone, the walks would use up an effort that the memory limit has ended.
-	hunts := e.turnOf(schedule.Hunting)
-	givesUp := func(*search.Search) bool { return (hunts != nil && hunts.IsOver) || e.lacksOnlyLiveness() }
 	for n := range uint64(mostProposals) {
-		var proposal *hunt.Proposal
-		task := Task{System: e.System, Properties: e.Properties, Seed: t.Seed<<16 + n, GivesUp: givesUp}
-		task.Explore = func(s *search.Search) (err error) {
-			proposal, err = hunt.Propose(s, memoBytes)
-			return err
-		}
-		err := e.walkWithinMemory(t, task, &memoBytes)
+		proposal, err := e.propose(t, t.Seed<<16+n, &memoBytes)
 		if err != nil || proposal == nil {
 			return err
 		}
@@ -48,18 +38,26 @@ func (e *Effort) walkDirectly(t *Turn) error {
 	return nil
 }
 
-// walkWithinMemory runs the task of a walker, which reads memoBytes. If the walker ends for lack of
-// memory, another follows, with a smaller memo or with none.
-func (e *Effort) walkWithinMemory(t *Turn, task Task, memoBytes *int) error {
+// propose walks until it has a proposal, or returns nil. If a walker ends for lack of memory, another
+// follows, with a smaller memo or with none.
+func (e *Effort) propose(t *Turn, seed uint64, memoBytes *int) (proposal *hunt.Proposal, _ error) {
 	const leastMemo = 1 << 20 // a smaller one would save few calls
+	task := Task{System: e.System, Properties: e.Properties, Seed: seed}
+	task.Explore = func(s *search.Search) (err error) {
+		proposal, err = hunt.Propose(s, *memoBytes)
+		return err
+	}
+	// Alone, the walks would use up an effort that the memory limit has ended.
+	hunts := e.turnOf(schedule.Hunting)
+	task.GivesUp = func(s *search.Search) bool { return (hunts != nil && hunts.IsOver) || e.yieldsToFairRuns(s) }
 	for {
 		s, err := t.Search(task)
 		if err != nil || s.Cut == nil || s.Cut.Name != search.OutOfMemory {
-			return err
+			return proposal, err
 		}
 		// Without a memo, a new walker is worthwhile only if it has room to get somewhere.
 		if *memoBytes == 0 && s.Work() < e.HeadStart {
-			return nil
+			return nil, nil
 		}
 		*memoBytes = min(*memoBytes, int(s.StoredBytes)) / 2
 		if *memoBytes < leastMemo {

@@ -73,6 +73,7 @@ func (e *Effort) facts() schedule.Facts {
 
 // lastFacts is facts for the end of the effort.
 func (e *Effort) lastFacts() schedule.Facts {
+	e.decide() // with the whole sample
 	d := &e.decision
 	isUntested := func(r verdict.Result) bool {
 		isUnsampled := r.Kind.Liveness() && e.found.Sample.Runs[r.Name] == 0

@@ -53,7 +53,7 @@ func (e *Effort) listener(slot int) func(news) {
 			e.Tell(slot, n.findings)
 			e.keepWitnesses(n.findings, nil)
 		}
-		e.slots[slot].Sample = n.findings.Sample // no decision about the end depends on it
+		e.slots[slot].Sample = n.findings.Sample // it counts from the next decision on
 	}
 }
 

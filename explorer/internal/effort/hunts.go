@@ -115,22 +115,32 @@ func (e *Effort) endHunt(t *Turn, slot int, s *search.Search, failure error, fin
 	return s.Cut != nil && s.Cut.Name == search.OutOfWork, nil
 }
 
-// optionsOfHunt returns those of the hunt with a number.
+// optionsOfHunt returns those of the hunt with a number. The first has all orders, because a handler
+// can panic, and because the report counts the walks that reach a sometimes property.
 func (e *Effort) optionsOfHunt(n int) hunt.Options {
-	o := hunt.Options{Shift: e.session.Shift, Suspected: map[string]bool{}, OnlyRuns: !e.IsStable && e.lacksOnlyLiveness()}
+	o := hunt.Options{Shift: e.session.Shift, Suspected: map[string]bool{}, OnlyRuns: n > 0 && e.wantsOnlyRuns()}
 	for _, p := range e.Properties {
 		o.Suspected[p.Name] = e.answer.Stalls[p.Name] != nil
-		// The first hunt also counts the walks that reach a sometimes property, for the report.
-		if p.Kind == model.KindSometimes && (n == 0 || !e.found.Properties[p.Name].IsReached) {
+		if p.Kind == model.KindSometimes && !e.found.Properties[p.Name].IsReached {
 			o.OnlyRuns = false
 		}
 	}
 	return o
 }
 
-// lacksOnlyLiveness reports whether some property can still be violated, and each such property is
-// one of infinite runs. Only the fair runs of a hunt can judge those.
-func (e *Effort) lacksOnlyLiveness() (isOpen bool) {
+// yieldsToFairRuns reports whether a sampler that cannot judge liveness should end. It first has a
+// head start's work to look for a panic.
+func (e *Effort) yieldsToFairRuns(s *search.Search) bool {
+	return e.wantsOnlyRuns() && s.Work() >= e.HeadStart
+}
+
+// wantsOnlyRuns reports whether some property can still be violated, and each such property is one
+// of infinite runs. Only the fair runs of a hunt can judge those. It is false if a violation is
+// wanted, which can be a panic.
+func (e *Effort) wantsOnlyRuns() (isOpen bool) {
+	if e.IsStable || e.Aim == schedule.AtViolation {
+		return false
+	}
 	for _, r := range e.decision.Properties {
 		switch {
 		case r.Verdict == verdict.Holds || r.Kind == model.KindSometimes:

@@ -28,8 +28,8 @@ const (
 const seemsToGrow = "no proof has ended, and random walks suggest that a value grows without limit, which is only a guess"
 
 // isWorthProving guesses the size of an attempt, in its search, whose agents have started. One that
-// seems endless yields to the next. The guess can be wrong, so the last one runs.
-func (e *Effort) isWorthProving(a *attempt, s *search.Search) (bool, error) {
+// seems endless yields to the next. The guess can be wrong, so the last one runs, with a lower share.
+func (e *Effort) isWorthProving(t *Turn, a *attempt, s *search.Search) (bool, error) {
 	guess, err := guessSize(s)
 	if guess != seemsEndless {
 		return guess == seemsFinite, err
@@ -37,7 +37,11 @@ func (e *Effort) isWorthProving(a *attempt, s *search.Search) (bool, error) {
 	if !a.with.canBeLarger() {
 		e.addObstacle(a, verdict.Obstacle{Kind: verdict.SeemsUnbounded, Text: seemsToGrow})
 	}
-	return !a.with.addsPaths(), nil
+	if a.with.addsPaths() {
+		return false, nil
+	}
+	t.SeemsEndless()
+	return true, nil
 }
 
 // guessSizeOf makes such walks in the system of a task.

@@ -5,7 +5,7 @@ import "github.com/caulk-go/caulk/explorer/internal/schedule"
 // Strategy is a way to spend work. Package schedule says when it begins, and how much it gets.
 type Strategy struct {
 	Kind    schedule.Kind
-	IsSpare bool // see schedule.Account
+	Variant schedule.Variant
 
 	// IsNeeded reports schedule.Account.IsNeeded. It can be nil.
 	IsNeeded func(*Effort) bool
@@ -16,7 +16,7 @@ type Strategy struct {
 
 // Strategies returns those of an effort.
 //
-// The symbolic search has spare rows, because the most relaxed system can be too large where a less
+// The symbolic search has further rows, because the most relaxed system can be too large where a less
 // relaxed one is not.
 func Strategies() []Strategy {
 	return []Strategy{
@@ -24,8 +24,8 @@ func Strategies() []Strategy {
 		{Kind: schedule.Hunting, Run: (*Effort).hunt},
 		{Kind: schedule.LongWalks, Run: (*Effort).walkLong},
 		{Kind: schedule.SymbolicSearch, Run: (*Effort).proveSymbolically},
-		{Kind: schedule.SymbolicSearch, IsSpare: true, Run: (*Effort).proveSymbolically},
-		{Kind: schedule.SymbolicSearch, IsSpare: true, Run: (*Effort).proveWithClocks},
+		{Kind: schedule.SymbolicSearch, Variant: schedule.LessRelaxed, Run: (*Effort).proveSymbolically},
+		{Kind: schedule.SymbolicSearch, Variant: schedule.WithClocks, Run: (*Effort).proveWithClocks},
 		{Kind: schedule.Skipping, Run: (*Effort).proveBySkipping, IsNeeded: (*Effort).needsSkips},
 		{Kind: schedule.InOrder, Run: (*Effort).proveInOrder, IsNeeded: (*Effort).needsOrder},
 		{Kind: schedule.Sweep, Run: (*Effort).proveBySweep},

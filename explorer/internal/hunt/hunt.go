@@ -52,15 +52,14 @@ func Hunt(s *search.Search, o Options) (last string, err error) {
 		work search.Work
 	}
 	err = run(s, func(h *hunter) (err error) {
-		var turns []*turn
-		for _, o := range orders {
-			turns = append(turns, &turn{order: o.make(h), name: o.name})
-		}
 		if h.runs, err = newFairRuns(h, o); err != nil {
 			return err
 		}
-		if h.runs != nil && o.OnlyRuns {
-			turns = nil
+		var turns []*turn
+		if h.runs == nil || !o.OnlyRuns {
+			for _, o := range orders {
+				turns = append(turns, &turn{order: o.make(h), name: o.name})
+			}
 		}
 		if h.runs != nil {
 			turns = append(turns, &turn{order: h.runs, name: "fair runs"})

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -18,6 +19,7 @@ import (
 type novelty struct {
 	*hunter
 	renamer call.Renamer
+	roles   []string // by agent; only the states of agents with equal ones can be the same part
 	pairs   []uint64
 
 	// Parts are numbered as they are met. A hash of their encodings would depend on the import paths
@@ -42,10 +44,18 @@ type part uint64
 const pairBits = 23
 
 func newNovelty(h *hunter) *novelty {
-	return &novelty{
+	n := &novelty{
 		hunter: h, renamer: call.RenamerOf(h.Sys.Caller), pairs: make([]uint64, 1<<pairBits/64),
 		parts: map[string]part{}, ofLocals: make([][]part, len(h.Sys.Agents)),
 	}
+	for _, node := range h.Sys.Model.Agents {
+		role := node.StateType().String()
+		for _, a := range node.Actions() {
+			role += " " + a.Name
+		}
+		n.roles = append(n.roles, role+"\n")
+	}
+	return n
 }
 
 func (n *novelty) bytes() int64 { return 8*int64(len(n.pairs)) + n.partBytes }
@@ -125,13 +135,13 @@ func (n *novelty) ofLocal(agent int, state uint32) part {
 		return *known
 	}
 	id := model.ID(agent + 1)
-	node := n.Sys.Model.Node(id)
-	if call.GetsCopies(node) {
-		n.encoding, _ = n.renamer.Local(append(n.encoding[:0], node.StateType().String()...), id, n.Sys.Agents[agent].States[state].Bytes, anyAgent)
-		*known = n.partOf(n.encoding)
+	n.encoding = append(n.encoding[:0], n.roles[agent]...)
+	if call.GetsCopies(n.Sys.Model.Node(id)) {
+		n.encoding, _ = n.renamer.Local(n.encoding, id, n.Sys.Agents[agent].States[state].Bytes, anyAgent)
 	} else { // the state of a library is not a plain value
-		*known = part(mixAll(3, []uint32{uint32(agent), state}))
+		n.encoding = fmt.Append(n.encoding, id, state)
 	}
+	*known = n.partOf(n.encoding)
 	return *known
 }
 

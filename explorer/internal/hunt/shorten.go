@@ -165,6 +165,9 @@ func (s shortener) again(p global.Path) (global.Path, *property.Hit) {
 		if s.isHitBetween(&f, &g) {
 			return path, &property.Hit{At: f, To: &g, Panics: panics}
 		}
+		if s.ifImpossible != giveUp && !s.StableCounts && s.isForbiddenMove(&f, &g) {
+			return path, nil
+		}
 		f = g
 	}
 }
@@ -232,6 +235,21 @@ func (s shortener) isInconsistent(f *global.State) bool {
 	doubts := s.judge.doubtsIn(f)
 	for i := range s.Checker.Properties {
 		if p := &s.Checker.Properties[i]; p.ByState() && p.Forbids(s.judge.ofState(i, f, doubts)) {
+			return true
+		}
+	}
+	return false
+}
+
+// isForbiddenMove is isInconsistent for a move from f to g. A replay would end there, with another
+// violation than the reported one.
+func (s shortener) isForbiddenMove(f, g *global.State) bool {
+	for i := range s.Checker.Properties {
+		p := &s.Checker.Properties[i]
+		if !p.ByMove() || !s.judge.isObservable(f, g) {
+			continue
+		}
+		if answer := s.judge.ofMove(i, f, g); answer == property.Fails || answer == property.Panics {
 			return true
 		}
 	}

@@ -96,3 +96,37 @@ func TestShortening(t *testing.T) {
 		}
 	}
 }
+
+func TestAShortenedPathViolatesNoOtherProperty(t *testing.T) {
+	const last = 7
+	staysBelow := model.EachAgent("stays below", func(_ model.ID, term int) error {
+		if term == last {
+			return errors.New("it is there")
+		}
+		return nil
+	})
+	neverLeaps := model.EachChange("never leaps", func(_ model.ID, before, after int) error {
+		if after > before+1 {
+			return errors.New("it leaps")
+		}
+		return nil
+	})
+	s := newSearch(t, model.System{Agents: slices.Repeat([]model.Node{model.Of(candidate{})}, 2), Properties: []model.Property{staysBelow, neverLeaps}})
+	isNext := func(m global.Move) bool { return m.Action == "next" && m.Agent == 0 }
+	err := run(s, func(h *hunter) error {
+		p := h.start(0)
+		for range last {
+			moves, _, err := h.movesAt(p)
+			if err != nil {
+				return err
+			}
+			h.advance(p, moves[slices.IndexFunc(moves, isNext)], new(global.State))
+			h.visit(p)
+		}
+		return nil
+	}, (*hunter).shortenPath)
+	leaps := slices.ContainsFunc(s.Paths[0].Moves, func(m global.Move) bool { return m.Action == "leap" })
+	if err != nil || leaps || len(s.Paths[0].Moves) == 0 {
+		t.Errorf("the path has %d moves, and a leap: %v; the error is %v", len(s.Paths[0].Moves), leaps, err)
+	}
+}

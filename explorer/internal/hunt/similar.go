@@ -6,8 +6,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// likeness is what similar moves have in common: all but the content of their message. It has no
-// numbers of a search, so it also compares the moves of different systems.
+// likeness is what similar moves have in common: all but the content of their message.
 type likeness struct {
 	move    local.MoveName // without a message
 	from    model.ID

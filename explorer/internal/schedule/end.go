@@ -59,7 +59,10 @@ func (s *Schedule) Phases(facts func() Facts) iter.Seq[Phase] {
 		if s.Aim != AtNoViolation && !yield(s.refundOfDiagrams()) {
 			return
 		}
-		if s.owesProvers(facts()) {
+		switch {
+		case s.Aim == AtViolation && s.Limit > s.Work:
+			yield(s.refundOfWalks())
+		case s.owesProvers(facts()):
 			yield(s.repayment())
 		}
 	}
@@ -72,7 +75,7 @@ func (s *Schedule) refundOfDiagrams() Phase {
 	p := Until(s.Limit)
 	refunded := map[*Account]bool{}
 	for _, a := range s.accounts {
-		if a.Kind.isSlowDiagram() && !a.IsOver {
+		if a.Kind.isSlowDiagram() && !a.IsOver && !a.seemsEndless {
 			p.limit += a.Work - a.received
 			refunded[a] = true
 		}
@@ -95,12 +98,25 @@ func (s *Schedule) repayment() Phase {
 	return p
 }
 
+// refundOfWalks gives the hunts as much as the direct walks have had. It keeps a promise: a test
+// that wants a violation can rely on a hunt that needs nearly all of its allowance.
+func (s *Schedule) refundOfWalks() Phase {
+	hunts, walks := s.find(Hunting), s.find(DirectWalks)
+	if hunts == nil || walks == nil {
+		return Until(0)
+	}
+	return s.huntsUpTo(hunts.Work + walks.received)
+}
+
 // enoughHunts lets the hunts go on until they have had two thirds of some work. A test that wants no
 // violation passes by missing one, so the attempts at a proof must not take that from them.
 // explorer.AimAtNoViolation promises that.
 func (s *Schedule) enoughHunts(of cost.Work) Phase {
 	const rest cost.Part = 3
-	work := of - rest.Of(of)
+	return s.huntsUpTo(of - rest.Of(of))
+}
+
+func (s *Schedule) huntsUpTo(work cost.Work) Phase {
 	hunts := s.find(Hunting)
 	if hunts == nil {
 		return Until(0)

@@ -42,3 +42,13 @@ func (k Kind) isSlowDiagram() bool { return k == Skipping || k == InOrder }
 // samples reports whether the strategy is a sampler: it looks for a violation on some paths of the
 // system of its effort.
 func (k Kind) samples() bool { return k >= Hunting && k <= WithoutFaults }
+
+// Variant tells the symbolic searches of an effort apart.
+type Variant int
+
+// The variants.
+const (
+	MostRelaxed Variant = iota // also that of every other kind
+	LessRelaxed
+	WithClocks
+)

@@ -25,7 +25,7 @@ import (
 // Account is what the schedule knows of one strategy.
 type Account struct {
 	Kind    Kind
-	IsSpare bool // an earlier strategy has the same kind, and tries a more relaxed system first
+	Variant Variant
 
 	// The strategy reports these facts. Its methods report further ones.
 	Work        cost.Work // that it has done
@@ -38,7 +38,8 @@ type Account struct {
 	waited          cost.Work // it counts like work for the order of the slices
 	given, received cost.Work // in the slices that it has passed to others, and in theirs
 	borrowed        cost.Work // the part of received that was meant for the smaller settings
-	isResting       bool      // another strategy has its weight
+	seemsEndless    bool
+	isResting       bool // another strategy has its weight
 }
 
 // isRunning is false for nil.

@@ -95,6 +95,13 @@ func TestASweepReplacesTheSymbolicSearch(t *testing.T) {
 	wantSlices(t, "afterwards", s.runFor(110), shared, 0)
 }
 
+func TestAProverOfAnEndlessSystemKeepsAQuarter(t *testing.T) {
+	s := simulate(level(AtAnything), BreadthFirst, OnSet)
+	s.runFor(100)
+	s.find(OnSet).SeemsEndless()
+	wantSlices(t, "afterwards", s.runFor(100), map[Kind]int{BreadthFirst: 80, OnSet: 20}, 0)
+}
+
 func TestStrategiesBeginAfterTheirHeadStarts(t *testing.T) {
 	terms := ForUser(AtAnything, unit, 1)
 	terms.HeadStart = 10 * slice
@@ -106,6 +113,7 @@ func TestStrategiesBeginAfterTheirHeadStarts(t *testing.T) {
 		{Account{Kind: Sweep}, 30},
 		{Account{Kind: InOrder}, 150},
 		{Account{Kind: InOrder, IsNeeded: true}, 10},
+		{Account{Kind: SymbolicSearch, Variant: LessRelaxed}, 150},
 	} {
 		s := simulate(terms, BreadthFirst)
 		s.Join(&c.account)
@@ -151,7 +159,7 @@ func TestOnlyHuntsPayForOtherSearchesForViolations(t *testing.T) {
 	wantSlices(t, "without an aim", s.finish(), map[Kind]int{BreadthFirst: 400, Hunting: 300, DirectWalks: 150, WithoutFaults: 150}, 4)
 
 	s = simulate(level(AtViolation), BreadthFirst, Hunting, DirectWalks, WithoutFaults)
-	wantSlices(t, "with an aim", s.finish(), map[Kind]int{BreadthFirst: 231, Hunting: 1385, DirectWalks: 692, WithoutFaults: 692}, 4)
+	wantSlices(t, "with an aim", s.finish(), map[Kind]int{BreadthFirst: 231, Hunting: 2077, DirectWalks: 692, WithoutFaults: 692}, 4)
 }
 
 func TestAnUnfinishedDiagramIsRefunded(t *testing.T) {

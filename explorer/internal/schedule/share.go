@@ -32,8 +32,8 @@ var weightsByKind = map[Kind]weights{
 	SmallerFixes:    always(12),
 }
 
-// ofSpare contains the weights of each symbolic search but the first.
-var ofSpare = weights{anything: 2, proof: 2, violation: 1, noViolation: 2, smaller: 1}
+// ofFurtherSymbolic contains the weights of each symbolic search but the first.
+var ofFurtherSymbolic = weights{anything: 2, proof: 2, violation: 1, noViolation: 2, smaller: 1}
 
 func always(w float64) weights {
 	return weights{anything: w, proof: w, violation: w, noViolation: w, smaller: w, stable: w}
@@ -47,8 +47,8 @@ func (s *Schedule) weightOf(a *Account) (weight float64, isUsed bool) {
 		return 0, !s.IsStable && s.Aim != AtSmaller && !isNeedless
 	}
 	w := weightsByKind[a.Kind]
-	if a.IsSpare {
-		w = ofSpare
+	if a.Variant != MostRelaxed {
+		w = ofFurtherSymbolic
 	}
 	weight = [...]float64{AtAnything: w.anything, AtProof: w.proof, AtViolation: w.violation, AtNoViolation: w.noViolation, AtSmaller: w.smaller}[s.Aim]
 	if s.IsStable {
@@ -73,6 +73,15 @@ func (a *Account) setWeight(weight, progress float64) {
 
 // Waits reports that the strategy has nothing to do in a slice of some work.
 func (a *Account) Waits(work cost.Work) { a.waited += work }
+
+// SeemsEndless reports that the last system which a prover can try seems to be infinite. That is
+// only a guess, so the prover keeps a quarter of its weight. It also gets no refund.
+//
+// Row: without it, sample/endless needs 13 GB, and not 1.4.
+func (a *Account) SeemsEndless() {
+	a.setWeight(a.weight/4, a.progress())
+	a.seemsEndless = true
+}
 
 // HasClosedTable reports that a sweep has all steps of the system that a symbolic search is
 // searching, too. The sweep then has the weight of both, until it calls hasEnded. Neither catches up

@@ -21,7 +21,7 @@ func (s *Schedule) startOf(a *Account) cost.Work {
 // The head start is promised: a small system gets the report of a plain search. So is the wait of
 // the sweep, whose calls with impossible pairs can fail a test that the other provers pass early.
 // Diagrams of queues and of all runs are slow, so they wait for an effort of 1 unless they are
-// needed.
+// needed. The less relaxed symbolic search waits as long: if it ends, they count as needed.
 //
 // Row: holds/handoff needs 0.56 efforts. It needs 0.76 if these diagrams never wait, and 1.05 if
 // they always do.
@@ -31,7 +31,7 @@ func headStartsBefore(a *Account) cost.Work {
 		return 0
 	case a.Kind == Sweep:
 		return 3
-	case a.Kind.isSlowDiagram() && !a.IsNeeded:
+	case a.Kind.isSlowDiagram() && !a.IsNeeded, a.Variant == LessRelaxed:
 		return cost.Work(HeadStart)
 	}
 	return 1

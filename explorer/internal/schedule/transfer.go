@@ -56,8 +56,8 @@ func (s *Schedule) hasGivenEnough(a *Account) bool {
 // Row: holds/raft5-budgets needs 2.71 efforts without it, and not 0.91.
 func scalesBetter(a, winner *Account) bool { return a.Kind == Sweep && winner.Kind == SymbolicSearch }
 
-// receiverOfHunts returns the strategy that gets the next slice of the hunts. The hunts pay for
-// the other samplers, so these cost no proof.
+// receiverOfHunts returns the strategy that gets the next slice of the hunts. Such a slice costs no
+// proof.
 //
 // Rows: violated/viewchange is missed if the search without faults gets none. If the walks get none,
 // violated/ibft needs 0.24 efforts, and not 0.13.

@@ -24,7 +24,7 @@ func (w *Walker) resultFor(from *source) result {
 		spent = w.spentBy(from.to)
 	}
 	was := w.now.locals[from.to-1]
-	hash := mix(uint64(was.state)<<32|uint64(from.index), w.bodyOf(from), was.bits()<<32|uint64(from.from)<<8|uint64(from.kind))
+	hash := mix(uint64(was.state)<<32|uint64(from.index), w.bodyOf(from), uint64(from.to), was.bits()<<32|uint64(from.from)<<8|uint64(from.kind))
 	for _, b := range spent {
 		hash = mix(hash, uint64(b))
 	}

@@ -2,6 +2,7 @@ package direct
 
 import (
 	"encoding/binary"
+	"reflect"
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/values/canonical"
@@ -12,7 +13,8 @@ import (
 // and the memo contain only numbers, so they are cheap to copy, and the collector skips them.
 //
 // A handler may send in the order of a map, and the numbers then differ between runs. So they are
-// compared only for equality.
+// compared only for equality. Values with equal encodings have one number, even two sentinel errors
+// with the same text.
 
 // value is the number of a normal value that is never modified: the state of an agent or of the
 // observer, or the body of a message. 0 stands for nil.
@@ -52,6 +54,7 @@ type catalogue struct {
 
 	valueByKey map[string]value
 	moveByHash map[uint64]MoveNumber // see memo for collisions
+	byType     map[reflect.Type]int  // the results of ofEncodedByte
 	bytes      int                   // an estimate of its memory
 }
 
@@ -61,7 +64,10 @@ type entry struct {
 }
 
 func newCatalogue() catalogue {
-	return catalogue{values: []entry{{}}, effects: []effect{{}}, valueByKey: map[string]value{}, moveByHash: map[uint64]MoveNumber{}}
+	return catalogue{
+		values: []entry{{}}, effects: []effect{{}},
+		valueByKey: map[string]value{}, moveByHash: map[uint64]MoveNumber{}, byType: map[reflect.Type]int{},
+	}
 }
 
 func (c *catalogue) decoded(v value) any { return c.values[v].decoded }
@@ -70,12 +76,51 @@ func (c *catalogue) decoded(v value) any { return c.values[v].decoded }
 func (c *catalogue) sizeOf(v value) int { return max(0, len(c.values[v].key)-ownerBytes) }
 
 func (c *catalogue) addValue(e entry) value {
-	const ofEntry, ofEncodedByte = 150, 10 // a small number is encoded in one byte, and takes eight
+	const ofEntry = 150
 	v := value(len(c.values))
 	c.values = append(c.values, e)
 	c.valueByKey[e.key] = v
-	c.bytes += ofEntry + ofEncodedByte*len(e.key)
+	c.bytes += ofEntry + c.ofEncodedByte(reflect.TypeOf(e.decoded))*len(e.key)
 	return v
+}
+
+// ofEncodedByte estimates the memory of a value for each byte of its encoding. A small number is
+// encoded in one byte, and takes eight. A small map is encoded in a few, and takes about 250.
+func (c *catalogue) ofEncodedByte(t reflect.Type) int {
+	bytes, isKnown := c.byType[t]
+	if !isKnown {
+		bytes = 10
+		if t != nil && hasManyMaps(t, false, map[reflect.Type]bool{}) {
+			bytes = 40
+		}
+		c.byType[t] = bytes
+	}
+	return bytes
+}
+
+// hasManyMaps reports whether a type has maps inside the elements of a container. isElement says that
+// the type is inside one itself, and open contains the types that it is a part of.
+func hasManyMaps(t reflect.Type, isElement bool, open map[reflect.Type]bool) bool {
+	if open[t] {
+		return false
+	}
+	open[t] = true
+	defer delete(open, t)
+	switch t.Kind() {
+	case reflect.Map:
+		return isElement || hasManyMaps(t.Elem(), true, open)
+	case reflect.Slice, reflect.Array:
+		return hasManyMaps(t.Elem(), true, open)
+	case reflect.Pointer:
+		return hasManyMaps(t.Elem(), isElement, open)
+	case reflect.Struct:
+		for field := range t.Fields() {
+			if hasManyMaps(field.Type, isElement, open) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (c *catalogue) addEffect(e effect) MoveNumber {

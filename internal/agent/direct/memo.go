@@ -9,9 +9,8 @@ package direct
 
 // memo contains results of user code, by hashes of the numbers of its arguments.
 //
-// A walk can get a wrong result from it: after a collision of hashes, from a handler that is not pure,
-// or for values that have equal encodings but different constants, such as two sentinel errors with the
-// same text. A search must repeat each path that a walk proposes, so that can only spoil a proposal.
+// A walk can get a wrong result from it: after a collision of hashes, or from a handler that is not
+// pure. A search must repeat each path that a walk proposes, so that can only spoil a proposal.
 type memo struct {
 	calls    table[result]   // of handlers
 	starts   table[result]   // of the agents' beginnings

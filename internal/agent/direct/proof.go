@@ -71,12 +71,12 @@ func (w *Walker) callCheck(check localCheck, a model.ID, x value, b model.ID, y 
 // passes reports whether the check of a property's proof holds for some arguments. It calls the check
 // unless the memo has the answer.
 func (w *Walker) passes(p *property, a model.ID, x value, b model.ID, y value) bool {
-	first, second := x, y        // their numbers also identify their agents
+	first, second := uint64(a)<<32|uint64(x), uint64(b)<<32|uint64(y)
 	if p.proof.isPair && a > b { // the check of a pair tries both orders
-		first, second = y, x
+		first, second = second, first
 	}
 	// The hashes of several properties for the same arguments are adjacent, so they share a cache line.
-	hash := scramble(uint64(first)<<32|uint64(second)) + 2*p.number
+	hash := mix(first, second) + 2*p.number
 	if _, isKnown := recall(w, &w.memo.passed, hash); isKnown {
 		return true
 	}

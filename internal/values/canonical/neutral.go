@@ -1,6 +1,8 @@
 package canonical
 
 import (
+	"fmt"
+	"hash/crc32"
 	"reflect"
 	"strings"
 	"unsafe"
@@ -31,10 +33,12 @@ func neutralTag(t reflect.Type) string {
 	return neutralPath + "." + baseName(t)
 }
 
-// NewShortTypes returns empty Types whose tags name no packages, for encodings that are never stored.
-// They need no [Codec.Neutral]. Types of different packages can share a name; see [Types].
+// NewShortTypes returns empty Types for encodings that are never stored. A tag has a hash in place of
+// the packages of its type, so its length is the same for all import paths.
 func NewShortTypes() *Types {
 	ts := NewTypes()
-	ts.name = baseName
+	ts.name = func(t reflect.Type) string {
+		return fmt.Sprintf("%s %08x", baseName(t), crc32.ChecksumIEEE([]byte(TypeName(t))))
+	}
 	return ts
 }
