@@ -90,3 +90,15 @@ func TestARowThatNeedsTheAllowanceIsKnown(t *testing.T) {
 		}
 	}
 }
+
+func TestAsManySeedsMustPassAsInTheRecord(t *testing.T) {
+	record := fmt.Sprintf("The method.\n\n%s\n%s\n%s\n", row{name: "a", passes: true}, row{name: "a", seed: 1, passes: true}, row{name: "a", seed: 2})
+	for passes, isKept := range map[[3]bool]bool{{false, true, true}: true, {false, true, false}: false, {false, false, true}: false} {
+		run := func(name string, seed uint64) (row, error) {
+			return row{name: name, seed: seed, passes: passes[seed]}, nil
+		}
+		if err := check(record, regexp.MustCompile(""), run); (err == nil) != isKept {
+			t.Errorf("if the seeds pass as in %v, the error is %v", passes, err)
+		}
+	}
+}

@@ -93,6 +93,9 @@ func parseRows(record string) (rows []row, err error) {
 
 // check repeats the selected runs that pass or have a proof in a record. It returns an error if one
 // has lost either. Strict twins can fail although their fix is proved.
+//
+// Which seeds find a hard bug is a matter of luck. So a seed of the same test that has failed in the
+// record, and passes now, makes up for one that has turned red.
 func check(record string, selects *regexp.Regexp, run func(name string, seed uint64) (row, error)) error {
 	rows, err := parseRows(record)
 	if err != nil {
@@ -100,6 +103,12 @@ func check(record string, selects *regexp.Regexp, run func(name string, seed uin
 	}
 	var lost []string
 	runs := 0
+	failed := failedSeeds{}
+	for _, was := range rows {
+		if !was.passes {
+			failed[was.name] = append(failed[was.name], was.seed)
+		}
+	}
 	for _, was := range rows {
 		hasResult := was.passes || was.isProved()
 		if !hasResult || !selects.MatchString(was.name) {
@@ -112,6 +121,13 @@ func check(record string, selects *regexp.Regexp, run func(name string, seed uin
 		runs++
 		lacksProof := was.isProved() && !now.isProved()
 		hasTurnedRed := was.passes && !now.passes
+		if hasTurnedRed {
+			isMadeUp, err := failed.findPass(was.name, run)
+			if err != nil {
+				return err
+			}
+			hasTurnedRed = !isMadeUp
+		}
 		if hasTurnedRed || lacksProof {
 			lost = append(lost, fmt.Sprintf("-child %s -seed %d", was.name, was.seed))
 		}
@@ -124,4 +140,20 @@ func check(record string, selects *regexp.Regexp, run func(name string, seed uin
 	}
 	fmt.Printf("all %d results are kept\n", runs)
 	return nil
+}
+
+// failedSeeds contains, by test, the seeds that have failed in a record and were not tried again.
+type failedSeeds map[string][]uint64
+
+// findPass tries the seeds of a test until one passes, and reports whether one has.
+func (f failedSeeds) findPass(name string, run func(name string, seed uint64) (row, error)) (bool, error) {
+	for len(f[name]) > 0 {
+		seed := f[name][0]
+		f[name] = f[name][1:]
+		now, err := run(name, seed)
+		if err != nil || now.passes {
+			return now.passes, err
+		}
+	}
+	return false, nil
 }
