@@ -95,7 +95,8 @@ func parseRows(record string) (rows []row, err error) {
 // has lost either. Strict twins can fail although their fix is proved.
 //
 // Which seeds find a hard bug is a matter of luck. So a seed of the same test that has failed in the
-// record, and passes now, makes up for one that has turned red.
+// record, and passes now, makes up for one that has turned red. The designs that are set aside
+// count as one test, because a check of their single rows would make them a target of tuning.
 func check(record string, selects *regexp.Regexp, run func(name string, seed uint64) (row, error)) error {
 	rows, err := parseRows(record)
 	if err != nil {
@@ -103,10 +104,10 @@ func check(record string, selects *regexp.Regexp, run func(name string, seed uin
 	}
 	var lost []string
 	runs := 0
-	failed := failedSeeds{}
+	failed := failedRuns{}
 	for _, was := range rows {
 		if !was.passes {
-			failed[was.name] = append(failed[was.name], was.seed)
+			failed[testOf(was.name)] = append(failed[testOf(was.name)], was)
 		}
 	}
 	for _, was := range rows {
@@ -122,7 +123,7 @@ func check(record string, selects *regexp.Regexp, run func(name string, seed uin
 		lacksProof := was.isProved() && !now.isProved()
 		hasTurnedRed := was.passes && !now.passes
 		if hasTurnedRed {
-			isMadeUp, err := failed.findPass(was.name, run)
+			isMadeUp, err := failed.findPass(testOf(was.name), run)
 			if err != nil {
 				return err
 			}
@@ -142,15 +143,23 @@ func check(record string, selects *regexp.Regexp, run func(name string, seed uin
 	return nil
 }
 
-// failedSeeds contains, by test, the seeds that have failed in a record and were not tried again.
-type failedSeeds map[string][]uint64
+// testOf returns the test for which a row counts in check.
+func testOf(name string) string {
+	if strings.HasPrefix(name, "recall/ledger/") || strings.HasPrefix(name, "recall/locktxn/") {
+		return "set aside"
+	}
+	return name
+}
 
-// findPass tries the seeds of a test until one passes, and reports whether one has.
-func (f failedSeeds) findPass(name string, run func(name string, seed uint64) (row, error)) (bool, error) {
-	for len(f[name]) > 0 {
-		seed := f[name][0]
-		f[name] = f[name][1:]
-		now, err := run(name, seed)
+// failedRuns contains, by test, the runs that have failed in a record and were not tried again.
+type failedRuns map[string][]row
+
+// findPass repeats the runs of a test until one passes, and reports whether one has.
+func (f failedRuns) findPass(test string, run func(name string, seed uint64) (row, error)) (bool, error) {
+	for len(f[test]) > 0 {
+		was := f[test][0]
+		f[test] = f[test][1:]
+		now, err := run(was.name, was.seed)
 		if err != nil || now.passes {
 			return now.passes, err
 		}
