@@ -55,3 +55,11 @@ func TestNothingIsLentForAWantedVerdictOrWithStableTerms(t *testing.T) {
 		}
 	}
 }
+
+func TestExtraWorkOfTheHuntsBringsNoProofIntoReach(t *testing.T) {
+	s := ladderBelow(level(AtNoViolation), 1.05, Hunting, DirectWalks)
+	got := s.finish()
+	if provers := got[BreadthFirst] + got[SmallerSearch]; s.Spent() < unit*11/10 || provers > 50 {
+		t.Errorf("the provers get %d of %d slices", provers, s.Spent()/slice)
+	}
+}

@@ -114,10 +114,10 @@ func (s *Schedule) lends() bool {
 	return !s.IsStable && (s.Aim == AtAnything || s.Aim == AtNoViolation)
 }
 
-// isOutOfReach reports whether a proof of the system would take more than the effort has had, and
-// more than an effort of 1. Forecasts err on the low side.
+// isOutOfReach reports whether a proof of the system would take more than an effort of 1, and
+// more than the effort has had, apart from extra work. Forecasts err on the low side.
 func (s *Schedule) isOutOfReach(f Facts) bool {
-	return f.Ladder != nil && f.Ladder.OfWhole > float64(max(s.Unit, s.Spent()))
+	return f.Ladder != nil && f.Ladder.OfWhole > float64(max(s.Unit, min(s.Spent(), s.Limit)))
 }
 
 // lent returns the work that samplers have done in place of the smaller settings.
