@@ -125,6 +125,7 @@ var samples = []string{
 	"diff resend-twice resend --param commands=9 --max-disconnects 9 --effort 1",
 	"explore --algo twophase --property consistent",
 	"explore --algo election --depth 2",
+	"explore --algo twophase-log --param managers=7 --effort 1", // it is large enough to have smaller settings
 }
 
 // observeReports returns the exit status of each sample, and the fields in the reports of each
