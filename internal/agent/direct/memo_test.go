@@ -17,7 +17,9 @@ func (blank) Fresh(self model.ID, all []model.ID, _ int) (any, []model.Message[s
 	return nil, model.ToOthers(self, all, "hello")
 }
 
-func (blank) Receive(_ any, m model.Message[string]) (any, []model.Message[string]) { return int(m.To), nil }
+func (blank) Receive(_ any, m model.Message[string]) (any, []model.Message[string]) {
+	return int(m.To), nil
+}
 
 func TestTheMemoTellsAgentsWithANilStateApart(t *testing.T) {
 	sys := model.System{Agents: slices.Repeat([]model.Node{model.Of(blank{})}, 3)}
