@@ -29,7 +29,7 @@ func tallTwin(t *testing.T, floors int, isBroken bool) explorer.Twin {
 
 func TestTheAllowanceOfAFixGoesToTheWholeProof(t *testing.T) {
 	longtest.Require(t)
-	const floors = 14_000
+	const floors = 18_000
 	var announced []string
 	o := explorer.Options{Effort: 1, Aim: explorer.AimAtHolds, Progress: func(p explorer.Progress) {
 		if p.Proved != "" {
@@ -94,7 +94,7 @@ func TestTwinsShowTheShortestPathThatTheyKnow(t *testing.T) {
 
 func TestTheWholeProofOfAFixLeavesTimeForTheSmallerOne(t *testing.T) {
 	longtest.Require(t)
-	const floors = 14_000
+	const floors = 18_000
 	o := explorer.Options{Effort: 1, Aim: explorer.AimAtHolds, MaxTime: time.Hour, Progress: func(p explorer.Progress) {
 		if p.Proved != "" {
 			<-time.After(21 * time.Minute)

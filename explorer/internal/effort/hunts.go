@@ -129,16 +129,15 @@ func (e *Effort) optionsOfHunt(n int) hunt.Options {
 }
 
 // yieldsToFairRuns reports whether a sampler that cannot judge liveness should end. It first has a
-// head start's work to look for a panic.
+// head start's work to look for a panic. If a violation is wanted, that can be a panic, so it goes on.
 func (e *Effort) yieldsToFairRuns(s *search.Search) bool {
-	return e.wantsOnlyRuns() && s.Work() >= e.HeadStart
+	return e.Aim != schedule.AtViolation && e.wantsOnlyRuns() && s.Work() >= e.HeadStart
 }
 
 // wantsOnlyRuns reports whether some property can still be violated, and each such property is one
-// of infinite runs. Only the fair runs of a hunt can judge those. It is false if a violation is
-// wanted, which can be a panic.
+// of infinite runs. Only the fair runs of a hunt can judge those.
 func (e *Effort) wantsOnlyRuns() (isOpen bool) {
-	if e.IsStable || e.Aim == schedule.AtViolation {
+	if e.IsStable {
 		return false
 	}
 	for _, r := range e.decision.Properties {
