@@ -12,14 +12,14 @@ import (
 
 // novelty remembers which pairs of parts have been together in a state. The parts are the state of
 // each agent, of the observer and of the environment, and each message that can be delivered. Two
-// messages are no pair. Parts that differ only in IDs count as one, because most protocols treat
-// their agents alike.
+// messages are no pair. States of agents and messages count as one part if they differ only in IDs,
+// because most protocols treat their agents alike. The observer and the environment keep their IDs.
 //
 // The pairs are bits in a table of hashes. A collision makes Width skip a state, which it may.
 type novelty struct {
 	*hunter
 	renamer call.Renamer
-	roles   []string // by agent; only the states of agents with equal ones can be the same part
+	codes   []string // by agent, its type of state and its actions; agents with other code share no part
 	pairs   []uint64
 
 	// Parts are numbered as they are met. A hash of their encodings would depend on the import paths
@@ -49,11 +49,11 @@ func newNovelty(h *hunter) *novelty {
 		parts: map[string]part{}, ofLocals: make([][]part, len(h.Sys.Agents)),
 	}
 	for _, node := range h.Sys.Model.Agents {
-		role := node.StateType().String()
+		code := node.StateType().String()
 		for _, a := range node.Actions() {
-			role += " " + a.Name
+			code += " " + a.Name
 		}
-		n.roles = append(n.roles, role+"\n")
+		n.codes = append(n.codes, code+"\n")
 	}
 	return n
 }
@@ -135,7 +135,7 @@ func (n *novelty) ofLocal(agent int, state uint32) part {
 		return *known
 	}
 	id := model.ID(agent + 1)
-	n.encoding = append(n.encoding[:0], n.roles[agent]...)
+	n.encoding = append(n.encoding[:0], n.codes[agent]...)
 	if call.GetsCopies(n.Sys.Model.Node(id)) {
 		n.encoding, _ = n.renamer.Local(n.encoding, id, n.Sys.Agents[agent].States[state].Bytes, anyAgent)
 	} else { // the state of a library is not a plain value

@@ -6,14 +6,12 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/cost"
 )
 
-// Phase is a part of an effort, in which some strategies run up to a limit. The zero value is for
-// all strategies, and has no limit.
+// Phase is a part of an effort, in which some strategies run up to a limit.
 type Phase struct {
 	includes func(*Account) bool // nil: all
 
-	limit    cost.Work
-	hasLimit bool
-	counted  *Account // the limit is for its work; nil: for that of the effort
+	limit   cost.Work
+	counted *Account // the limit is for its work; nil: for that of the effort
 
 	lends bool // see borrowerFrom
 
@@ -23,7 +21,10 @@ type Phase struct {
 func (p Phase) has(a *Account) bool { return p.includes == nil || p.includes(a) }
 
 // Until returns a phase for all strategies, which ends when the effort has done some work.
-func Until(limit cost.Work) Phase { return Phase{limit: limit, hasLimit: true} }
+func Until(limit cost.Work) Phase { return Phase{limit: limit} }
+
+// Open returns a phase for all strategies that has no limit.
+func Open() Phase { return Until(cost.Unlimited) }
 
 // alone returns a phase for one strategy, which ends when that strategy has done some work.
 func alone(a *Account, limit cost.Work) Phase {
@@ -38,7 +39,7 @@ func (s *Schedule) HasReached(p Phase, unpaid cost.Work) bool {
 	if p.counted != nil {
 		return p.counted.Work >= p.limit
 	}
-	return p.hasLimit && s.Spent()-unpaid >= p.limit
+	return s.Spent()-unpaid >= p.limit
 }
 
 // Phases yields the phases of an ordinary effort. Each depends on the work in the earlier ones, and
@@ -91,15 +92,17 @@ func (s *Schedule) owesProvers(f Facts) bool {
 }
 
 // repayment gives the provers and the smaller settings the work that the samplers have borrowed.
-// It keeps the promise that a loan costs no proof.
+// So a loan costs no proof, unless a forecast that is meant to be low was too high.
 func (s *Schedule) repayment() Phase {
 	p := Until(s.Spent() + s.lent())
 	p.includes = func(a *Account) bool { return !a.Kind.samples() }
 	return p
 }
 
-// refundOfWalks gives the hunts as much as the direct walks have had. It keeps a promise: a test
-// that wants a violation can rely on a hunt that needs nearly all of its allowance.
+// refundOfWalks gives the hunts as much as the direct walks have had, so that a test which wants a
+// violation can rely on a hunt that needs most of its allowance. The search without faults also takes
+// slices of the hunts, up to a quarter of an effort of 1. Those are not returned, because the whole
+// work would then exceed what explorer.AimAtViolated allows.
 func (s *Schedule) refundOfWalks() Phase {
 	hunts, walks := s.find(Hunting), s.find(DirectWalks)
 	if hunts == nil || walks == nil {
@@ -131,7 +134,7 @@ func (s *Schedule) huntsUpTo(work cost.Work) Phase {
 // a phase of their own.
 func (s *Schedule) IsCutShort() bool {
 	hunts := s.find(Hunting)
-	return s.nextOwner(Phase{}) == nil || (hunts != nil && hunts.IsOver && hunts.Work < s.owedToHunts)
+	return s.nextOwner(Open()) == nil || (hunts != nil && hunts.IsOver && hunts.Work < s.owedToHunts)
 }
 
 // Extensions returns the phases with which the effort of a fixed twin begins. The first has its

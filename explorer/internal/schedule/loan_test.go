@@ -1,6 +1,10 @@
 package schedule
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer/internal/cost"
+)
 
 // ladderBelow returns an effort whose ladder gets all slices that it can get. The forecast for the
 // system is a number of efforts.
@@ -61,5 +65,26 @@ func TestExtraWorkOfTheHuntsBringsNoProofIntoReach(t *testing.T) {
 	got := s.finish()
 	if provers := got[BreadthFirst] + got[SmallerSearch]; s.Spent() < unit*11/10 || provers > 50 {
 		t.Errorf("the provers get %d of %d slices", provers, s.Spent()/slice)
+	}
+}
+
+func TestHuntsThatKeepMeetingNewStepsPutAProofOutOfReach(t *testing.T) {
+	for name, c := range map[string]struct {
+		ofHunts, ofList cost.Work // the percentage of the work that is in calls
+		efforts         cost.Work // that the hunts have had
+		want            bool
+	}{
+		"the list has made few of these calls": {ofHunts: 90, ofList: 1, efforts: 1, want: true},
+		"the hunts repeat their steps":         {ofHunts: 70, ofList: 1, efforts: 1},
+		"the handlers are slow":                {ofHunts: 90, ofList: 95, efforts: 1},
+		"many hunts repeat each other":         {ofHunts: 90, ofList: 20, efforts: 10},
+	} {
+		s := ladderBelow(ForUser(AtAnything, unit, int(c.efforts)), 0.1, Hunting)
+		hunts, list := s.find(Hunting), s.find(BreadthFirst)
+		hunts.Work, list.Work = c.efforts*unit, unit/10
+		hunts.OfCalls, list.OfCalls = hunts.Work*c.ofHunts/100, list.Work*c.ofList/100
+		if got := s.isOutOfReach(s.facts); got != c.want {
+			t.Errorf("%s: out of reach: %v, want %v", name, got, c.want)
+		}
 	}
 }

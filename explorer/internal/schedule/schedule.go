@@ -110,7 +110,7 @@ func (s *Schedule) Join(a *Account) (hasJoined bool) {
 }
 
 // Spent returns the work of all strategies.
-func (s *Schedule) Spent() cost.Work { return s.spentBy(Phase{}) }
+func (s *Schedule) Spent() cost.Work { return s.spentBy(Open()) }
 
 // spentBy returns the work that the strategies of a phase have done, in any phase.
 func (s *Schedule) spentBy(p Phase) (work cost.Work) {

@@ -32,8 +32,9 @@ func (s *Schedule) precedesSystem(l *Ladder) bool {
 	if s.Aim == AtProof && !l.IsOfFix { // only the system itself can pass such a test
 		multiple = 0.2
 	}
-	isCheaper := l.Price < min(1, multiple)*l.OfWhole
-	return isCheaper && !l.IsOver && float64(l.Work) < multiple*l.OfWhole
+	ofWhole := s.forecast(l)
+	isCheaper := l.Price < min(1, multiple)*ofWhole
+	return isCheaper && !l.IsOver && float64(l.Work) < multiple*ofWhole
 }
 
 // canGive reports whether a strategy has no other job than a proof that another can make.
@@ -112,12 +113,6 @@ func (s *Schedule) borrowerFrom(runner *Account, p Phase, f Facts) *Account {
 // and needs the smaller settings for their bugs.
 func (s *Schedule) lends() bool {
 	return !s.IsStable && (s.Aim == AtAnything || s.Aim == AtNoViolation)
-}
-
-// isOutOfReach reports whether a proof of the system would take more than an effort of 1, and
-// more than the effort has had, apart from extra work. Forecasts err on the low side.
-func (s *Schedule) isOutOfReach(f Facts) bool {
-	return f.Ladder != nil && f.Ladder.OfWhole > float64(max(s.Unit, min(s.Spent(), s.Limit)))
 }
 
 // lent returns the work that samplers have done in place of the smaller settings.
