@@ -1,11 +1,11 @@
 package ledger
 
 import (
-	"errors"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/caulk-go/caulk/bench/effort/corpus/internal/replay"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 )
@@ -70,55 +70,33 @@ func TestOnlyTheMistakeViolatesAPropertyOnItsPath(t *testing.T) {
 	for i, name := range Mistakes {
 		t.Run(name, func(t *testing.T) {
 			path := paths[name]
-			failures, skipped := replay(t, i+1, path.steps)
-			if len(skipped) > 0 {
-				t.Errorf("these steps are not possible: %q", skipped)
+			var labels []string
+			for step := range strings.SplitSeq(path.steps, ",") {
+				labels = append(labels, label(step))
+			}
+			failures, untaken := replay.Follow(t, systemWith(t, i+1), labels, replay.ByLabel)
+			if len(untaken) > 0 {
+				t.Errorf("these steps are not taken: %q", untaken)
 			}
 			if !slices.ContainsFunc(failures, func(f stepper.Failure) bool { return f.Property == path.property }) {
 				t.Errorf("the path has the violations %v, want one of %q", failures, path.property)
 			}
-			if failures, _ := replay(t, 0, path.steps); len(failures) > 0 {
+			failures, _ = replay.Follow(t, systemWith(t, 0), labels, replay.ByLabel)
+			if len(failures) > 0 {
 				t.Errorf("the correct design has the violations %v", failures)
 			}
 		})
 	}
 }
 
-// replay returns the violations in all states of a path. It skips impossible steps, because the correct design sends other messages.
-func replay(t *testing.T, mistake int, steps string) (failures []stepper.Failure, skipped []string) {
+// systemWith returns the system with a mistake, or the correct one for 0.
+func systemWith(t *testing.T, mistake int) model.System {
 	t.Helper()
 	sys, err := Algorithm.System(model.Config{Params: map[string]int{"mistake": mistake}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := stepper.New(&sys, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	state, err := s.Start()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for step := range strings.SplitSeq(steps, ",") {
-		moves, err := s.Moves(state)
-		if err != nil {
-			t.Fatal(err)
-		}
-		move, err := stepper.Find(moves, label(step), "")
-		if errors.Is(err, stepper.ErrNotPossible) {
-			skipped = append(skipped, label(step))
-			continue
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		if move.Panic != nil {
-			t.Fatal(move.Panic)
-		}
-		state = move.Next
-		failures = append(failures, s.Failures(state)...)
-	}
-	return failures, skipped
+	return sys
 }
 
 // label returns caulk's label for a step.
