@@ -8,7 +8,6 @@ import "github.com/caulk-go/caulk/explorer/internal/cost"
 // The parts of an effort of 1.
 const (
 	slice       cost.Part = 1000 // it is small, so that the strategies also share the little work of a smaller setting
-	firstHunt   cost.Part = 7    // a second seed finds more than the same work in the first
 	byWidth     cost.Part = 4    // for the search without faults; with a sixth, some seeds miss recall/natural/snapshot
 	bonusProof  cost.Part = 25   // for a list of states with more faults, which must not cost the proof
 	sizeWalks   cost.Part = 50   // the handlers of libraries can be slow

@@ -57,7 +57,7 @@ func (e *Effort) planHunt(t *Turn, n int) *plannedHunt {
 	h := &plannedHunt{options: e.optionsOfHunt(n)}
 	h.Task = Task{System: e.System, Properties: e.Properties, Work: t.Unit, Seed: t.Seed<<16 + uint64(n)}
 	if n == 0 {
-		h.Work = firstHunt.Of(t.Unit)
+		h.Work = schedule.FirstHunt.Of(t.Unit)
 	}
 	h.Explore = func(s *search.Search) (err error) {
 		h.order, err = hunt.Hunt(s, h.options)

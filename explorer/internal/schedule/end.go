@@ -101,8 +101,7 @@ func (s *Schedule) repayment() Phase {
 
 // refundOfWalks gives the hunts as much as the direct walks have had, so that a test which wants a
 // violation can rely on a hunt that needs most of its allowance. The search without faults also takes
-// slices of the hunts, up to a quarter of an effort of 1. Those are not returned, because the whole
-// work would then exceed what explorer.AimAtViolated allows.
+// slices of the hunts, up to a quarter of an effort of 1. Those are not returned.
 func (s *Schedule) refundOfWalks() Phase {
 	hunts, walks := s.find(Hunting), s.find(DirectWalks)
 	if hunts == nil || walks == nil {

@@ -88,3 +88,19 @@ func TestHuntsThatKeepMeetingNewStepsPutAProofOutOfReach(t *testing.T) {
 		}
 	}
 }
+
+func TestAForecastByCallsTakesNoSliceFromAProver(t *testing.T) {
+	for _, aim := range []Aim{AtAnything, AtProof} {
+		s := ladderBelow(level(aim), 0, Hunting, DirectWalks)
+		hunts, list := s.find(Hunting), s.find(BreadthFirst)
+		hunts.Work, hunts.OfCalls, list.Work, list.OfCalls = unit/10, unit/10, unit/10, 1
+		if !s.isOutOfReach(s.facts) || s.receiverOf(list, Open(), s.facts) != list {
+			t.Errorf("aim %d: the proof is in reach, or its prover gives a slice away", aim)
+		}
+		p := Open()
+		p.lends = s.lends()
+		if isLent := s.borrowerFrom(s.find(SmallerSearch), p, s.facts) != nil; isLent != (aim == AtAnything) {
+			t.Errorf("aim %d: the ladder lends a slice: %v", aim, isLent)
+		}
+	}
+}

@@ -2,22 +2,30 @@ package schedule
 
 import "github.com/caulk-go/caulk/explorer/internal/cost"
 
-// isOutOfReach reports whether a proof of the system would take more than an effort of 1, and
-// more than the effort has had, apart from extra work.
+// FirstHunt is the part of an effort of 1 after which the second hunt begins, with a table of its own.
+// A second seed finds more than the same work in the first.
+const FirstHunt cost.Part = 7
+
+// isOutOfReach reports whether a forecast puts the proof of the system beyond reach.
 func (s *Schedule) isOutOfReach(f Facts) bool {
-	return f.Ladder != nil && s.forecast(f.Ladder) > float64(max(s.Unit, min(s.Spent(), s.Limit)))
+	return f.Ladder != nil && s.isBeyondReach(max(f.Ladder.OfWhole, s.forecastByCalls()))
 }
 
-// forecast returns the work that a proof of the system is expected to need. It errs on the low side.
-func (s *Schedule) forecast(l *Ladder) float64 { return max(l.OfWhole, s.forecastByCalls()) }
+// isBeyondReach reports whether some work is more than an effort of 1, and more than the effort has
+// had, apart from extra work.
+func (s *Schedule) isBeyondReach(work float64) bool {
+	return work > float64(max(s.Unit, min(s.Spent(), s.Limit)))
+}
 
-// forecastByCalls returns a forecast that needs no smaller setting, or 0. It is for a system whose
-// smallest settings are already too large for a ladder to measure.
+// forecastByCalls returns a forecast for the proof of the system that needs no smaller setting, or 0.
+// It is for a system whose smallest settings are already too large for a ladder to measure.
 //
-// A proof calls each handler in each local state, so it makes at least the calls that one hunt has made.
-// If hunts still spend nearly all their work on new calls, the table of local steps is far from
-// complete, and the provers that begin by filling it are far from their end. The search breadth first
-// is left, and its work for each new call tends to rise.
+// A proof calls each handler in each local state, so it makes at least the calls of the first hunt. If
+// hunts still spend nearly all their work on new calls, the table of local steps is far from complete,
+// and the provers that begin by filling it are far from their end. The search breadth first is left,
+// and its work for each new call usually rises. It falls if a wide phase with few local states comes
+// first, and this forecast is then far too high. So it only decides the loan from the ladder, and takes
+// no slice from a prover.
 //
 // Row: without it, the direct walks get half as much work in recall/chainlog.
 func (s *Schedule) forecastByCalls() float64 {
@@ -26,6 +34,6 @@ func (s *Schedule) forecastByCalls() float64 {
 	if hunts == nil || list == nil || list.OfCalls == 0 || hunts.Work-hunts.OfCalls >= repeats.Of(hunts.Work) {
 		return 0
 	}
-	ofOneHunt := min(hunts.OfCalls, s.Unit) // the next hunt has a table of its own
-	return float64(ofOneHunt) * float64(list.Work) / float64(list.OfCalls)
+	first := min(hunts.Work, FirstHunt.Of(s.Unit))
+	return float64(first-repeats.Of(first)) * float64(list.Work) / float64(list.OfCalls)
 }

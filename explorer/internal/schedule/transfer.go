@@ -32,9 +32,8 @@ func (s *Schedule) precedesSystem(l *Ladder) bool {
 	if s.Aim == AtProof && !l.IsOfFix { // only the system itself can pass such a test
 		multiple = 0.2
 	}
-	ofWhole := s.forecast(l)
-	isCheaper := l.Price < min(1, multiple)*ofWhole
-	return isCheaper && !l.IsOver && float64(l.Work) < multiple*ofWhole
+	isCheaper := l.Price < min(1, multiple)*l.OfWhole
+	return isCheaper && !l.IsOver && float64(l.Work) < multiple*l.OfWhole
 }
 
 // canGive reports whether a strategy has no other job than a proof that another can make.
@@ -83,11 +82,15 @@ func (s *Schedule) receiverOfHunts(hunts *Account) *Account {
 // The ladder also finds the prover that can prove the system. So as long as that proof is in reach,
 // the loan is small enough to be repaid at the end; see repayment. And the ladder lends only while
 // the provers give it their slices, so that a loan delays them all alike. Otherwise they would spend
-// more work before they know the winner, and holds/handoff would need half as much again.
+// more work before they know the winner, and holds/handoff would need half as much again. The exception
+// is a system in which no winner could end; see forecastByCalls.
 //
 // Row: recall/natural/rebalance and recall/natural/snapshot are missed without the loan.
 func (s *Schedule) borrowerFrom(runner *Account, p Phase, f Facts) *Account {
-	if !p.lends || runner.Kind != SmallerSearch || f.Ladder == nil || !s.precedesSystem(f.Ladder) {
+	if !p.lends || runner.Kind != SmallerSearch || f.Ladder == nil {
+		return nil
+	}
+	if !s.precedesSystem(f.Ladder) && !s.isBeyondReach(s.forecastByCalls()) {
 		return nil
 	}
 	most := s.Spent() / 8
