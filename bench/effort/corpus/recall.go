@@ -62,3 +62,28 @@ func addMistakes(all map[string]explorer.Twin, design string, a *model.Algorithm
 		all[design+"/"+name] = with(a, map[string]int{"mistake": i + 1})
 	}
 }
+
+// twinned names the mistakes that also have a row "twins/". v0.1.9 finds each with the seed 0.
+var twinned = []string{
+	"isr/ack-duplicate-at-once", "isr/alter-skips-partition-epoch", "isr/hw-ignores-proposed",
+	"isr/progress-before-check", "isr/truncate-to-hw",
+	"ledger/complete-add-kept", "ledger/next-version-is-own", "ledger/read-counts-as-ack",
+	"ledger/takeover-confirms-pending", "ledger/unknown-is-denial",
+	"locktxn/bypass-outlives-snapshot", "locktxn/collects-after-timeout", "locktxn/guard-shadows-value",
+	"locktxn/rollback-hides-conflict", "locktxn/stale-secondary-timestamp",
+}
+
+// mended returns the tests of twins whose fixed twin is a design without a mistake, by their names.
+func mended() map[string]scenario.Twins {
+	systems := mistaken()
+	all := map[string]scenario.Twins{}
+	for _, name := range twinned {
+		broken := systems[name]
+		pair := scenario.Twins{Name: name, Broken: broken, Fixed: with(broken.Algorithm, nil), MustProve: true}
+		if broken.Algorithm == isr.Algorithm { // its liveness needs another network
+			pair.Options.Properties = isr.Safety
+		}
+		all["twins/"+name] = pair
+	}
+	return all
+}

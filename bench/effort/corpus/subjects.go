@@ -247,6 +247,7 @@ func pairs() map[string]scenario.Twins {
 	for _, a := range natural() {
 		all["twins/"+a.Name] = scenario.Twins{Name: a.Name, Broken: variant(a, 0), Fixed: variant(a, 1), MustProve: true, Strict: true}
 	}
+	maps.Copy(all, mended())
 	return all
 }
 
