@@ -13,6 +13,7 @@ import (
 // Script is a path in terms that depend neither on a search nor on the setting of its system.
 type Script struct {
 	cues     []cue
+	roles    []role          // of the agents of its system
 	start    int             // an index among the distinct starts; in another system, only a guess
 	property string          // of the lasso
 	lasso    *property.Lasso // nil for a finite path
@@ -66,6 +67,7 @@ type cue struct {
 	from   model.ID // of the message; 0 if the system does not tell its senders apart
 	body   string
 
+	like       likeness
 	label      string
 	leavesCopy bool // the path delivers this copy of the message again, as only a set can without a duplicate
 }
@@ -108,9 +110,10 @@ func ScriptOfPanic(s *search.Search) Script {
 // ScriptOfPath returns a finite path of a search. Its Start can be missing.
 func ScriptOfPath(s *search.Search, path global.Path) Script {
 	script := Script{start: max(0, slices.IndexFunc(global.Distinct(s.Starts), path.Start.Equal))}
+	script.roles = rolesOf(s.Sys.Model)
 	for _, m := range path.Moves {
 		c := cueOf(s.Sys, m)
-		c.label = s.Sys.ModelMove(m).Label()
+		c.like, c.label = likenessOf(s.Sys, m), s.Sys.ModelMove(m).Label()
 		script.cues = append(script.cues, c)
 	}
 	if s.Sys.Model.Network == model.Set {
