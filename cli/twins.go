@@ -6,6 +6,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -34,6 +35,7 @@ func diffTwins(c *command.Call, older, newer *model.System, o explorer.Options) 
 		return err
 	}
 	commands := report.Commands{Explore: commandLinesOf(c, newer).inSetting}
+	commands.Twin = wording.Twin{Of: r, HasSizes: wording.HasSizes(twinOf(older).Algorithm, twinOf(newer).Algorithm)}
 	c.Status = command.StatusEnded // without a bug, nothing shows that it is fixed
 	if r.Fixed != nil {
 		commands.StrictFailure = setStatus(c, r.Fixed)

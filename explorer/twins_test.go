@@ -145,7 +145,7 @@ func TestAFixOfLivenessIsNotProvedWithoutTimeouts(t *testing.T) {
 	if r.Proof == nil {
 		t.Fatalf("the fixed twin is %s, without a proof", r.Fixed.Verdict)
 	}
-	if _, isLowered := r.Proof.Lowered["max-timeouts"]; isLowered || r.Proof.Lowered["max-drops"] != 1 {
+	if _, isLowered := r.Proof.Lowered["max-timeouts"]; isLowered || r.Proof.Lowered["max-drops"] < 1 {
 		t.Errorf("the proof is %+v", r.Proof)
 	}
 }

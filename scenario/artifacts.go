@@ -25,7 +25,7 @@ import (
 // record adds the outcome of a search to the summary. With -artifacts, it also writes its files when the test ends, so that their names follow its failure.
 // The names of the files begin with prefix. name is that of the system for the caulk command. r is nil after an error, and failure can be empty.
 // The lines of more follow the verdict.
-func record(t *testing.T, prefix, name string, sys *model.System, r *explorer.Report, failure string, more ...string) {
+func record(t *testing.T, prefix, name string, r searched, failure string, more ...string) {
 	t.Helper()
 	o := outcomeOf(name, r, failure, more...)
 	if err := o.AddToSummary(); err != nil {
@@ -36,7 +36,7 @@ func record(t *testing.T, prefix, name string, sys *model.System, r *explorer.Re
 	}
 	t.Cleanup(func() {
 		t.Helper()
-		files, err := writeArtifacts(t, prefix, o, sys, r, failure)
+		files, err := writeArtifacts(t, prefix, o, r, failure)
 		if err != nil {
 			t.Error(printable.Lines(err.Error()))
 			return
@@ -47,8 +47,8 @@ func record(t *testing.T, prefix, name string, sys *model.System, r *explorer.Re
 
 // writeArtifacts writes the files of a search and then its outcome, in place of any earlier ones. It
 // returns the names that the outcome lists.
-func writeArtifacts(t *testing.T, prefix string, o outcome.Outcome, sys *model.System, r *explorer.Report, failure string) ([]string, error) {
-	files, err := artifacts(filepath.Join(t.ArtifactDir(), prefix+pathFile), o.Test, sys, r, failure)
+func writeArtifacts(t *testing.T, prefix string, o outcome.Outcome, r searched, failure string) ([]string, error) {
+	files, err := artifacts(filepath.Join(t.ArtifactDir(), prefix+pathFile), o.Test, r, failure)
 	names, storeErr := o.Store(t, prefix, files)
 	return names, errors.Join(err, storeErr)
 }
@@ -79,11 +79,11 @@ func beginReplay(t testing.TB) (record func(text string, fails bool)) {
 	}
 }
 
-func outcomeOf(name string, r *explorer.Report, failure string, more ...string) outcome.Outcome {
+func outcomeOf(name string, r searched, failure string, more ...string) outcome.Outcome {
 	o := outcome.Outcome{Test: name, Fails: failure != ""}
-	if r != nil {
+	if r.report != nil {
 		isRepeated := func(line string) bool { return slices.Contains(more, line) }
-		o.Verdict = append(slices.DeleteFunc(wording.OfTest(r).Summary(), isRepeated), more...)
+		o.Verdict = append(slices.DeleteFunc(r.twin.OfTest(r.report).Summary(), isRepeated), more...)
 	}
 	if o.Fails {
 		const longest = 300 // report.txt has all
@@ -104,10 +104,11 @@ const pathFile = "path.json"
 
 // artifacts returns the contents of the files, by their names. Go names their folder by a number, so each file has the name of the
 // system. stored is where the file with the path will be.
-func artifacts(stored, name string, sys *model.System, r *explorer.Report, failure string) (map[string][]byte, error) {
+func artifacts(stored, name string, of searched, failure string) (map[string][]byte, error) {
 	const longestTitle = 200
+	sys, r := of.sys, of.report
 	title := printable.Line(printable.Shorten(name, longestTitle))
-	text := title + "\n" + strings.TrimSpace(printable.Lines(describe(r, sys)+failure)) + "\n"
+	text := title + "\n" + strings.TrimSpace(printable.Lines(of.text()+failure)) + "\n"
 	files := map[string][]byte{outcome.ReportFile: []byte(text)}
 	if r == nil {
 		return files, nil

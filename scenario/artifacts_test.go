@@ -19,7 +19,7 @@ func TestArtifactsOpenAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := artifacts("out", name, &sys, r, "</pre><b>")
+	files, err := artifacts("out", name, searched{sys: &sys, report: r}, "</pre><b>")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -114,6 +114,11 @@ func commands(t testing.TB, variant string, r *explorer.Report) string {
 	return reproducing(t) + "\n" + drawing(nameOf(t)+variant, r)
 }
 
+// commandsOfTwins is commands for both twins.
+func commandsOfTwins(t testing.TB, r *explorer.TwinsReport) string {
+	return reproducing(t) + "\nThe broken twin. " + drawing(nameOf(t)+brokenVariant, r.Broken) + "\nThe fixed twin. " + drawing(nameOf(t), r.Fixed)
+}
+
 func reproducing(t testing.TB) string { return "To reproduce it:\n    " + goTest(t) }
 
 // goTest returns a line that runs only a test.

@@ -219,7 +219,7 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration, 
 		report.Notes = append(report.Notes, notes...)
 		c.edited.removeFrom(report)
 	}
-	record(t, "", nameOf(t), &c.System, report, failure)
+	record(t, "", nameOf(t), searched{sys: &c.System, report: report}, failure)
 	if failure == "" {
 		if report != nil {
 			logResult(t, report, &c.System)

@@ -22,3 +22,13 @@ func logResult(t *testing.T, r *explorer.Report, sys *model.System) {
 
 // describe returns the lines that a test shows of a report, which can be nil.
 func describe(r *explorer.Report, sys *model.System) string { return wording.TestLog(r, sys) }
+
+// searched is a system with its report. Both can be nil.
+type searched struct {
+	sys    *model.System
+	report *explorer.Report
+	twin   wording.Twin // zero for a single system
+}
+
+// text is describe, with the next step of a twin.
+func (s searched) text() string { return s.twin.TestLog(s.report, s.sys) }

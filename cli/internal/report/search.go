@@ -24,7 +24,7 @@ const NoPanic = audit.NoPanic
 // WriteSearch writes the readable report of a search. The verdict is its last line, where a terminal or tail shows it. A violation
 // also comes first, with its reason.
 func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, commands Commands) {
-	result := wording.Of(r, wording.Reader{IsVerbose: p.Verbose, Further: commands.Next, Explore: commands.Explore})
+	result := wording.Of(r, wording.Reader{IsVerbose: p.Verbose, Further: commands.Next, Explore: commands.Explore, Twin: commands.Twin})
 	violated := r.Violation != nil
 	if violated {
 		writeHeadline(p, r.Verdict, result.Headline)

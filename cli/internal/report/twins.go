@@ -17,7 +17,7 @@ func WriteTwins(p *terminal.Page, r *explorer.TwinsReport, broken, fixed *model.
 		writeRun(p, v, broken)
 		p.Line("")
 	}
-	ofBroken := words(r.Broken)
+	ofBroken := wording.Of(r.Broken, wording.Reader{Twin: commands.Twin})
 	writeGrounds(p, ofBroken)
 	writeHeadline(p, r.Broken.Verdict, ofBroken.Headline)
 	if r.Fixed != nil {
@@ -27,6 +27,9 @@ func WriteTwins(p *terminal.Page, r *explorer.TwinsReport, broken, fixed *model.
 		commands.List = commands.Explore(timeouts.Flags(fixed)...)
 		p.Line("")
 		WriteSearch(p, r.Fixed, fixed, commands)
+	}
+	if r.Smallest != nil && r.Proof == nil {
+		p.Line("\n%s", wording.SmallestWithBug(r))
 	}
 	p.Line("\n%s", wording.Twins(r, wording.Reader{IsVerbose: p.Verbose}))
 }

@@ -17,6 +17,7 @@ type Commands struct {
 	List    string                       // lists the unhandled messages
 	Next    string                       // searches with an effort, or with more; empty if that makes no sense
 	Explore func(flags ...string) string // searches another setting; needed only after an effort
+	Twin    wording.Twin                 // zero for a single system
 
 	StrictFailure string // why --strict fails the command, with the flags that would let it pass; or ""
 }

@@ -61,6 +61,9 @@ func (a advisor) raise(budgets smaller.Setting) bool {
 // least. None sets a size to 0, because a proof without a feature says nothing about its bugs. It
 // gives up the faults instead.
 func (a advisor) steps(f *smaller.Forecaster) []smaller.Rung {
+	if a.lead.needs.LacksProof { // of a fix, and its smallest setting with the bug is the easiest
+		return []smaller.Rung{{Setting: a.lead.start}}
+	}
 	steps := a.lead.ladder.Frontier()
 	for i, step := range steps {
 		if a.space.LacksFeature(step.Setting) {
@@ -131,6 +134,9 @@ func (a advisor) addLower(r *Remedy) {
 // valuesToLower returns the names of those that are worth lowering. The costliest come first, but a
 // size that would become 0 comes last.
 func (a advisor) valuesToLower() []string {
+	if a.lead.needs.LacksProof { // twins have lowered all that they can
+		return nil
+	}
 	costs := map[string]float64{}
 	for _, f := range a.lead.ladder.Forecaster().Factors(0) {
 		costs[f.Name] = f.Work
@@ -152,14 +158,12 @@ func (a advisor) valuesToLower() []string {
 }
 
 // below returns the largest valid setting that lowers only one value. An algorithm can refuse some,
-// such as even ones.
+// such as even ones. A budget that the system does not have cannot be lowered.
 func (a advisor) below(axis smaller.Axis) (_ smaller.Setting, exists bool) {
 	const tries = 8
-	for value := axis.Top - 1; value >= max(axis.Least, axis.Top-tries); value-- {
+	for value := axis.Top - 1; axis.Top != math.MaxInt && value >= max(axis.Least, axis.Top-tries); value-- {
 		lower := smaller.Setting{axis.Name: value}
-		_, err := a.space.System(lower)
-		isUnlimited := axis.Top == math.MaxInt // no budget is that high, but the user can choose any
-		if err == nil || isUnlimited {
+		if _, err := a.space.System(lower); err == nil {
 			return lower, true
 		}
 	}

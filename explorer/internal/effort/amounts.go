@@ -12,6 +12,7 @@ const (
 	bonusProof  cost.Part = 25   // for a list of states with more faults, which must not cost the proof
 	sizeWalks   cost.Part = 50   // the handlers of libraries can be slow
 	following   cost.Part = 100  // of a path, besides its moves
+	varying     cost.Part = 64   // of a path, in another setting
 	pumping     cost.Part = 64   // for a value that grows without end
 	firstTry    cost.Part = 100  // of a smaller setting, in which each search can begin
 	leastListed cost.Part = 25   // for a win of the search breadth first, which begins fastest, and scales worst

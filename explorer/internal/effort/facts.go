@@ -62,8 +62,11 @@ func (e *Effort) facts() schedule.Facts {
 	expected := e.expected
 	if lead := e.lead(); lead != nil {
 		expected = lead.winner
-		ofWhole := max(lead.ofWhole, float64(e.furthest(lead.winner).work))
-		f.Ladder = &schedule.Ladder{Account: &lead.turn.Account, IsOfFix: lead.isFix, Price: lead.price, OfWhole: ofWhole}
+		done := float64(e.furthest(lead.winner).work)
+		f.Ladder = &schedule.Ladder{
+			Account: &lead.turn.Account, Price: lead.price, OfWhole: max(lead.ofWhole, done), Done: done,
+			IsOfFix: lead.isFix, Needs: lead.needs, HasStep: lead.hasStep, OfStep: lead.ofStep,
+		}
 	}
 	if winner := e.favourite(expected); winner != nil {
 		f.Winner = &winner.Account
@@ -73,6 +76,14 @@ func (e *Effort) facts() schedule.Facts {
 
 // lastFacts is facts for the end of the effort.
 func (e *Effort) lastFacts() schedule.Facts {
+	hasDoubts := e.HasDoubts()
+	f := e.facts()
+	f.HasDoubts = hasDoubts
+	return f
+}
+
+// HasDoubts reports whether a test would now fail for a caveat, or for something untested.
+func (e *Effort) HasDoubts() bool {
 	e.decide() // with the whole sample
 	d := &e.decision
 	isUntested := func(r verdict.Result) bool {
@@ -80,10 +91,10 @@ func (e *Effort) lastFacts() schedule.Facts {
 		isOpen := r.Verdict == verdict.Incomplete && r.Kind != model.KindSometimes
 		return r.Verdict == verdict.Untested || (isOpen && (r.Tested == 0 || isUnsampled))
 	}
-	failsTest := func(c verdict.Caveat) bool {
-		return strict.Fails(e.session.Ctx, string(c.Kind), cmp.Or(c.Property, c.Timer))
-	}
-	f := e.facts()
-	f.HasDoubts = slices.ContainsFunc(d.Properties, isUntested) || slices.ContainsFunc(d.Caveats, failsTest)
-	return f
+	return slices.ContainsFunc(d.Properties, isUntested) || slices.ContainsFunc(d.Caveats, e.session.FailsTest)
+}
+
+// FailsTest reports whether the searches are those of a strict test that does not accept a caveat.
+func (x *Session) FailsTest(c verdict.Caveat) bool {
+	return strict.Fails(x.Ctx, string(c.Kind), cmp.Or(c.Property, c.Timer))
 }

@@ -1,6 +1,8 @@
 package effort
 
 import (
+	"maps"
+	"math"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/schedule"
@@ -18,6 +20,9 @@ type Goal struct {
 	// follow.
 	Starts func() (starts []smaller.Start, canChange bool)
 
+	// Needs says what a proof in the next setting of the first start would add. It can be nil.
+	Needs func(next smaller.Setting) schedule.Needs
+
 	Counts func(smaller.Setting) bool // a proof there would be worth a user's next step
 	IsDone func() bool                // no smaller setting can add anything
 }
@@ -31,15 +36,21 @@ type climber struct {
 	ladder *smaller.Ladder
 	isFix  bool // it is that of ProveFix
 
-	open   []*rung     // that have begun, and not ended
-	last   *method     // that has won on the last rung, however small; or nil
-	winner *method     // of the costliest rung, or nil
-	most   search.Work // its work there
+	start  smaller.Setting // the first, when the current rung was chosen
+	open   []*rung         // that have begun, and not ended
+	last   *method         // that has won on the last rung, however small; or nil
+	winner *method         // of the costliest rung, or nil
+	most   search.Work     // its work there
 
 	hasFailedWhole bool // it has given up in the system itself, or memory has run out
 
 	price   float64 // of the current rung; see smaller.Ladder.Next
 	ofWhole float64 // the forecast for the system itself
+
+	// See schedule.Ladder.
+	needs   schedule.Needs
+	hasStep bool
+	ofStep  float64
 }
 
 // searchSmaller is the strategy that searches smaller settings, from the smallest upward.
@@ -95,10 +106,12 @@ func (e *Effort) climb(c *climber) (err error) {
 	e.climbers = append(e.climbers, c)
 	for hasMore := true; hasMore && err == nil && !c.IsDone(); {
 		starts, canChange := c.Starts()
+		c.start = starts[0].Setting
 		c.addWhole()
 		next, price := c.ladder.Next(starts...)
 		forecaster := c.ladder.Forecaster()
 		c.price, c.ofWhole = price, forecaster.Of(smaller.Whole()).Work
+		c.noteStep(forecaster)
 		switch {
 		case next != nil:
 			forecast := min(forecaster.Of(next.Setting).Work, float64(search.Unlimited))
@@ -113,6 +126,25 @@ func (e *Effort) climb(c *climber) (err error) {
 		c.close(r)
 	}
 	return err
+}
+
+// hasNewStart reports whether the current rung was chosen for a start that has since been replaced.
+func (c *climber) hasNewStart() bool {
+	if !c.isFix {
+		return false
+	}
+	starts, _ := c.Starts()
+	return !maps.Equal(starts[0].Setting, c.start)
+}
+
+// noteStep updates what the schedule knows of the first chain.
+func (c *climber) noteStep(f *smaller.Forecaster) {
+	next := c.ladder.First(f)
+	c.ofStep = f.Of(next).Work
+	c.hasStep = !next.IsWhole() && !math.IsInf(c.ofStep, 1)
+	if c.Needs != nil {
+		c.needs = c.Needs(next)
+	}
 }
 
 // seeksBugs reports whether the smaller settings are searched for more than a proof.

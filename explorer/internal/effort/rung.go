@@ -39,7 +39,7 @@ func (c *climber) search(on *smaller.Rung, forecast search.Work) error {
 	inner := r.inner
 	inner.expected = c.winner
 	until := inner.Spent() + max(forecast-search.Work(r.Work), overrun.Of(inner.Spent()), firstTry.Of(t.Unit))
-	hasMore := inner.Run(schedule.Open(), func() bool { return inner.Spent() >= until || c.IsDone() })
+	hasMore := inner.Run(schedule.Open(), func() bool { return inner.Spent() >= until || c.IsDone() || c.hasNewStart() })
 	c.liftUnrepeated(r)
 	furthest := inner.furthest(c.winner, c.last)
 	c.setCost(r.Rung, furthest)
@@ -47,7 +47,7 @@ func (c *climber) search(on *smaller.Rung, forecast search.Work) error {
 	isDecided := inner.decision.IsFinal && !inner.decision.PropertyNeedsClocks
 	switch {
 	case inner.found.IsViolated(): // also in the last slice of the effort
-	case t.isStopped():
+	case t.IsStopped():
 		return ErrStopped
 	case hasMore && !isDecided:
 		return nil

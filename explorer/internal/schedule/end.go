@@ -10,10 +10,11 @@ import (
 type Phase struct {
 	includes func(*Account) bool // nil: all
 
-	limit   cost.Work
-	counted *Account // the limit is for its work; nil: for that of the effort
+	limit     cost.Work
+	countsOwn bool // the limit is for the work of its strategies, and not for that of the effort
 
-	lends bool // see borrowerFrom
+	lends       bool             // see borrowerFrom
+	isPointless func(Facts) bool // it can be nil
 
 	IsSample bool // the phase is needless once the verdict is final
 }
@@ -28,16 +29,13 @@ func Open() Phase { return Until(cost.Unlimited) }
 
 // alone returns a phase for one strategy, which ends when that strategy has done some work.
 func alone(a *Account, limit cost.Work) Phase {
-	p := Until(limit)
-	p.includes = func(other *Account) bool { return other == a }
-	p.counted = a
-	return p
+	return Phase{includes: func(other *Account) bool { return other == a }, limit: limit, countsOwn: true}
 }
 
 // HasReached reports whether a phase is at its limit. unpaid is the work that another effort pays for.
 func (s *Schedule) HasReached(p Phase, unpaid cost.Work) bool {
-	if p.counted != nil {
-		return p.counted.Work >= p.limit
+	if p.countsOwn {
+		return s.spentBy(p) >= p.limit
 	}
 	return s.Spent()-unpaid >= p.limit
 }
@@ -134,36 +132,6 @@ func (s *Schedule) huntsUpTo(work cost.Work) Phase {
 func (s *Schedule) IsCutShort() bool {
 	hunts := s.find(Hunting)
 	return s.nextOwner(Open()) == nil || (hunts != nil && hunts.IsOver && hunts.Work < s.owedToHunts)
-}
-
-// Extensions returns the phases with which the effort of a fixed twin begins. The first has its
-// work. Each further one adds as much, and is for a fix that has no proof in any setting yet.
-// explorer.ExploreTwins promises these phases, and those of WholeProof and SampleOfFix.
-func (s *Schedule) Extensions() []Phase {
-	phases := []Phase{Until(s.Work)}
-	for limit := 2 * s.Work; limit <= s.Limit; limit += s.Work {
-		phases = append(phases, Until(limit))
-	}
-	return phases
-}
-
-// WholeProof returns the phase that gives the rest of a fixed twin's allowance to the provers of the
-// whole setting.
-func (s *Schedule) WholeProof() Phase {
-	p := Until(s.Limit)
-	p.includes = func(a *Account) bool { return a.Kind.Proves() }
-	return p
-}
-
-// SampleOfFix returns the last phase of a fixed twin. It is that of a test which wants no violation,
-// for the work that the proofs in smaller settings have left, or at least for a third.
-func (s *Schedule) SampleOfFix() Phase {
-	const least cost.Part = 3
-	left := s.Work
-	if ladder := s.find(SmallerFixes); ladder != nil {
-		left -= ladder.Work
-	}
-	return s.enoughHunts(max(left, least.Of(s.Work)))
 }
 
 // EndlessLead is the part of an effort of 1 by which an effort is ahead of the endless search beside

@@ -60,9 +60,21 @@ type Facts struct {
 // Ladder describes a strategy that searches smaller settings.
 type Ladder struct {
 	*Account
-	IsOfFix bool    // a proof in a smaller setting can pass its test
 	Price   float64 // of the setting that it is searching
 	OfWhole float64 // the forecast for the system itself
+	Done    float64 // the part of it that the furthest prover has had
+
+	// The rest is for the ladder of a fix, in which a proof in a smaller setting can pass the test.
+	IsOfFix bool
+	Needs
+	HasStep bool    // the next setting of its first chain is not the system itself, and its search can end
+	OfStep  float64 // the forecast for that search
+}
+
+// Needs says what the proofs of a fix lack, and a proof in the next setting would have.
+type Needs struct {
+	LacksProof  bool // there is none in a setting with the bug
+	LacksBasics bool // each lacks a kind of fault, or needs a new budget of timeouts
 }
 
 // Slice is a small amount of work.
@@ -122,11 +134,11 @@ func (s *Schedule) spentBy(p Phase) (work cost.Work) {
 	return work
 }
 
-// Next returns the next slice of a phase. It returns false if all strategies of the phase are over.
-// It does not look at the limit of the phase; see HasReached.
+// Next returns the next slice of a phase. It returns false if all strategies of the phase are over,
+// or if the facts make the phase pointless. It does not look at the limit of the phase; see HasReached.
 func (s *Schedule) Next(p Phase, f Facts) (Slice, bool) {
 	owner := s.nextOwner(p)
-	if owner == nil {
+	if owner == nil || (p.isPointless != nil && p.isPointless(f)) {
 		return Slice{}, false
 	}
 	runner := s.receiverOf(owner, p, f)

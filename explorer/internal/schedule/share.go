@@ -41,9 +41,13 @@ func always(w float64) weights {
 
 // weightOf returns the first weight of a strategy, and whether it runs at all.
 func (s *Schedule) weightOf(a *Account) (weight float64, isUsed bool) {
-	// These samplers own no slices, and run in those that others give them.
+	// Row: twins/rebalance loses its proof with some seeds if the walks get only their usual share.
+	if a.Kind == DirectWalks && s.WalksLead && !s.IsStable {
+		return 3 * weightsByKind[Hunting].violation, true
+	}
+	// Otherwise, these samplers own no slices, and run in those that others give them.
 	if a.Kind == DirectWalks || a.Kind == WithoutFaults {
-		isNeedless := a.Kind == WithoutFaults && s.Aim == AtProof
+		isNeedless := a.Kind == WithoutFaults && s.Aim == AtProof && !s.IsFix
 		return 0, !s.IsStable && s.Aim != AtSmaller && !isNeedless
 	}
 	w := weightsByKind[a.Kind]

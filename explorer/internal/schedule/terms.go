@@ -31,9 +31,11 @@ type Terms struct {
 	HeadStart cost.Work
 
 	IsStable bool // see Stable
+	IsFix    bool // the system is a fixed twin
 
 	// These describe the effort for a smaller setting.
 	ListLeads bool // agents are told of broken connections, and no other prover has won the last setting
+	WalksLead bool // direct walks have found the bug of a twin in a larger setting
 	SeeksBugs bool // it is not only for a proof, and the search breadth first finds bugs best
 }
 

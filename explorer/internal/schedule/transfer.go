@@ -13,6 +13,9 @@ func (s *Schedule) receiverOf(owner *Account, p Phase, f Facts) *Account {
 	if owner.Kind == Hunting {
 		return s.receiverOfHunts(owner)
 	}
+	if descent := s.find(SmallerFailures); owner.Kind.Proves() && !s.hasGivenEnough(owner) && s.precedesProofs(descent, f) {
+		return descent
+	}
 	to := f.Winner
 	if l := f.Ladder; l != nil && p.has(l.Account) && s.precedesSystem(l) {
 		to = l.Account
@@ -23,11 +26,28 @@ func (s *Schedule) receiverOf(owner *Account, p Phase, f Facts) *Account {
 	return to
 }
 
+// precedesProofs reports whether a fix should get a smaller setting with the bug, in place of a proof in
+// the smallest one that is known. That search is worth as much work as this proof is expected to need.
+//
+// Row: twins/rebalance loses its proof without it.
+func (s *Schedule) precedesProofs(descent *Account, f Facts) bool {
+	l := f.Ladder
+	return descent.isRunning() && l != nil && l.LacksProof && float64(descent.Work) < l.OfStep && !s.IsStable
+}
+
 // precedesSystem reports whether a ladder should get more work than the system itself: its setting
 // is cheaper, and it has had less than a multiple of the forecast for the system.
 //
 // Row: twins/preupgrade loses its proof without it.
+//
+// A fix first needs some proof. Its smallest setting then goes first whatever the forecasts say, because
+// that for the system is little more than the work which the system has had.
+//
+// Row: twins/snapshot has no proof without it.
 func (s *Schedule) precedesSystem(l *Ladder) bool {
+	if l.LacksProof && l.HasStep {
+		return !l.IsOver
+	}
 	multiple := 2.0
 	if s.Aim == AtProof && !l.IsOfFix { // only the system itself can pass such a test
 		multiple = 0.2

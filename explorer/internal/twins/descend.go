@@ -1,205 +1,155 @@
 package twins
 
 import (
-	"maps"
-	"slices"
+	"math"
 
 	"github.com/caulk-go/caulk/explorer/internal/effort"
-	"github.com/caulk-go/caulk/explorer/internal/hunt"
-	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/model"
 )
 
-// failure is a setting in which the broken twin violates the property.
-type failure struct {
-	lowered    smaller.Setting
-	script     hunt.Script
-	activities map[search.Activity]bool // on that path
-}
-
-// descend is the strategy that finds ever smaller settings in which the broken twin fails. It lowers one value at a time. Most attempts
-// end with a search that finds nothing. So it goes through the values in rounds, each with four times the work for a search, and only
-// until the fix has a proof.
+// descend is the strategy that finds ever smaller settings in which the broken twin fails. It lowers one
+// value at a time. It first varies the known path, which costs almost nothing, and then makes rounds of
+// searches. Most of them find nothing, so each round has four times the work for one, and the rounds end
+// when the fix has a proof.
 func (c *check) descend(e *effort.Effort, t *effort.Turn, most search.Work) error {
 	defer func() { c.isLowest = true }()
-	d := &descent{check: c, turn: t, isSafe: map[string]bool{}}
+	d := &descent{check: c, effort: e}
+	d.turn, d.terms = t, schedule.ForStrategy(schedule.AtViolation, t.Unit)
+	d.terms.WalksLead = c.bug.FoundBy == schedule.DirectWalks.String()
 	d.isWanted = func() bool {
 		t.Unpaid = t.Work
 		return t.Work < most && !c.hasBestProof(e) && !e.Findings().Fails()
 	}
-	for d.limit = effort.FirstDescent.Of(t.Unit); d.isWanted(); d.limit *= 4 {
-		d.hasLackedWork = false
-		if err := d.round(); err != nil {
-			return err
-		}
+	err := d.shrink()
+	for d.work = effort.FirstDescent.Of(t.Unit); err == nil && d.isWanted(); d.work *= 4 {
+		d.canGoOn = false
+		err = d.round()
 		// A proof with a new budget of timeouts is only a fallback, but not worth long searches for a better one.
-		hasFallback := d.limit >= effort.LastDescent.Of(t.Unit) && c.hasProof(e)
-		if !d.hasLackedWork || hasFallback {
+		hasFallback := d.work >= effort.LastDescent.Of(t.Unit) && c.hasProof(e)
+		if !d.canGoOn || hasFallback {
 			break
 		}
 	}
 	t.Unpaid = t.Work
-	return nil
+	return err
 }
 
 // descent is the state of that strategy.
 type descent struct {
 	*check
-	turn     *effort.Turn
-	isWanted func() bool
-	isSafe   map[string]bool // the settings that more work would not turn into failures
-
-	limit         search.Work // of a search in this round
-	hasLackedWork bool        // a search of this round has
+	attempt // of this round
+	effort  *effort.Effort
+	canGoOn bool // this round has left a setting open
 }
 
-// round lowers each value as far as it can.
-func (d *descent) round() error {
-	for _, axis := range d.broken.Space.Axes() {
-		from := d.lowest()
-		for d.isWanted() {
-			next, isLower, err := d.lower(from, axis)
-			if err != nil {
+// shrink lowers each value as far as the known paths and their variations allow. A path that has become
+// shorter on the way can need less of the earlier values, too.
+func (d *descent) shrink() error {
+	for moves := math.MaxInt; d.floor.script.Len() < moves; {
+		moves = d.floor.script.Len()
+		for _, axis := range d.broken.Space.Axes() {
+			if err := d.shrinkOn(axis); err != nil {
 				return err
-			}
-			if !isLower {
-				break
-			}
-			from = next
-			if indexOf(d.failures, next.lowered) < 0 {
-				d.failures = append(d.failures, next)
 			}
 		}
 	}
 	return nil
 }
 
-// lower returns a failure with a lower value on an axis. It first tries the lowest values that the known path fits, which costs almost
-// nothing, and then searches the next lower one.
+func (d *descent) shrinkOn(axis smaller.Axis) error {
+	for from := d.floor; d.isWanted(); {
+		next, isLower, err := d.lower(from, axis)
+		if err != nil || !isLower {
+			return err
+		}
+		d.begin(next)
+		from = next
+	}
+	return nil
+}
+
+// lower returns a failure with a lower value on an axis, without a search.
 func (d *descent) lower(from failure, axis smaller.Axis) (_ failure, isLower bool, err error) {
-	with := func(value int) smaller.Setting {
-		setting := smaller.Setting{}
-		maps.Copy(setting, from.lowered)
-		setting[axis.Name] = value
-		return setting
-	}
-	current, isLowered := from.lowered[axis.Name]
-	if !isLowered {
-		current = axis.Top
-	}
-	if moves := from.script.Len(); current > moves+1 { // the path cannot spend more of a budget, and hardly needs more of anything else
+	if moves := from.script.Len(); axis.In(from.lowered) > moves+1 { // the path cannot spend more of a budget, and hardly needs more of anything else
 		for value := axis.Least; value <= moves; value++ {
-			next, fails, err := d.try(d.turn, with(value), from.script, nil)
+			next, fails, err := d.replay(d.turn, from.lowered.With(axis.Name, value), from.script)
 			if fails || err != nil {
 				return next, fails, err
 			}
 		}
-		if axis.IsBudget {
-			return failure{}, false, nil
-		}
+	}
+	setting, exists := d.below(from, axis)
+	if !exists {
+		return failure{}, false, nil
+	}
+	return d.byPaths(d.turn, setting)
+}
+
+// below returns the next valid setting below a failure on an axis. An algorithm can refuse some values,
+// such as even ones. A budget far above the length of the path has none.
+func (d *descent) below(from failure, axis smaller.Axis) (_ smaller.Setting, exists bool) {
+	current := axis.In(from.lowered)
+	if axis.IsBudget && current > from.script.Len()+1 {
+		return nil, false
 	}
 	for value := current - 1; value >= axis.Least; value-- {
-		if d.isValid(with(value)) { // an algorithm can refuse some values, such as even ones
-			return d.search(with(value), from.script)
+		if setting := from.lowered.With(axis.Name, value); d.isValid(setting) {
+			return setting, true
 		}
 	}
-	return failure{}, false, nil
+	return nil, false
 }
 
-// search is try with the work of this round. It searches no setting again that an earlier round has decided.
-func (d *descent) search(setting smaller.Setting, script hunt.Script) (_ failure, fails bool, err error) {
-	if i := indexOf(d.failures, setting); i >= 0 {
-		return d.failures[i], true, nil
-	}
-	if d.isSafe[setting.String()] {
-		return failure{}, false, nil
-	}
-	hasLackedWork := false
-	found, fails, err := d.try(d.turn, setting, script, func(spent search.Work) bool {
-		hasLackedWork = spent >= d.limit
-		return !hasLackedWork && d.isWanted()
-	})
-	d.isSafe[setting.String()] = !fails && !hasLackedWork
-	d.hasLackedWork = d.hasLackedWork || (hasLackedWork && !fails)
-	return found, fails, err
-}
-
-func (c *check) isValid(setting smaller.Setting) bool {
-	for _, space := range []*smaller.Space{c.broken.Space, c.fixed.Space} {
-		if _, err := space.System(setting); err != nil || space.Check(setting) != nil {
-			return false
+// round searches the next lower setting on each axis. It first tries the settings in which the fix is
+// proved: the descent is greedy, and the bug can be in a cheap setting that it has passed by.
+func (d *descent) round() error {
+	for _, s := range d.largestProofs(d.effort.Findings().Smaller) {
+		if _, err := d.try(s.Lowered, d.inProof); err != nil {
+			return err
 		}
 	}
-	return true
-}
-
-// try reports whether the broken twin fails in a setting: by the moves of a script or, unless wants is nil, in an effort; see effort.Turn.Ask.
-// A path on which the fixed twin fails, too, is a violation of that twin, or shows that the
-// setting is too small for the algorithm.
-func (c *check) try(t *effort.Turn, setting smaller.Setting, script hunt.Script, wants func(search.Work) bool) (_ failure, fails bool, err error) {
-	if !c.isValid(setting) {
-		return failure{}, false, nil
-	}
-	sys, _ := c.broken.Space.System(setting)
-	s, err := t.Follow(&sys, c.checkedIn(c.broken), script)
-	found, fails := c.failureIn(s, setting)
-	if !fails && wants != nil && err == nil {
-		var a *effort.Answer
-		a, err = t.Ask(&sys, c.checkedIn(c.broken), schedule.AtViolation, wants)
-		if err == nil {
-			found, fails = c.failureIn(a.Shown, setting)
-		}
-		if err == nil && !fails && a.Spent > 0 {
-			c.passed = append(c.passed, setting)
+	for _, axis := range d.broken.Space.Axes() {
+		for isLower := true; isLower; {
+			setting, exists := d.toSearch(axis)
+			if !exists {
+				break
+			}
+			var err error
+			if isLower, err = d.try(setting, d.bySearch); err != nil {
+				return err
+			}
 		}
 	}
-	if err != nil || !fails {
-		return failure{}, false, fatal(err)
-	}
-	other, _ := c.fixed.Space.System(setting)
-	s, err = t.Follow(&other, c.checkedIn(c.fixed), found.script)
-	if err == nil && s.Violated() != "" && c.effort != nil {
-		return found, false, c.effort.Enlarge(t, s, setting, found.script)
-	}
-	return found, err == nil && s.Violated() == "", fatal(err)
+	return nil
 }
 
-// tryAll is try with the scripts of some failures, from the last to the first, and then with a search of some work.
-func (c *check) tryAll(t *effort.Turn, setting smaller.Setting, failures []failure, work search.Work) (_ failure, fails bool, err error) {
-	for _, f := range slices.Backward(failures[1:]) {
-		found, fails, err := c.try(t, setting, f.script, nil)
-		if fails || err != nil {
-			return found, fails, err
-		}
+// toSearch returns the setting in which to search for a lower value on an axis. A lower size gets all
+// faults back, because a fault can do what an agent or a round has done.
+func (d *descent) toSearch(axis smaller.Axis) (_ smaller.Setting, exists bool) {
+	from := d.floor
+	if d.fallback != nil && d.addsBudget(smaller.Setting{axis.Name: 0}) {
+		from = *d.fallback
 	}
-	return c.try(t, setting, failures[0].script, func(spent search.Work) bool { return spent < work })
+	setting, exists := d.below(from, axis)
+	if exists && !axis.IsBudget {
+		setting = setting.WithAll(model.AllBudgets())
+	}
+	return setting, exists
 }
 
-// fatal returns an error that must end the work. Others only make a setting useless; see effort.Effort.Excuse.
-func fatal(err error) error {
-	if err == effort.ErrStopped {
-		return err
+// try looks for a failure with the work of this round, and shrinks it.
+func (d *descent) try(setting smaller.Setting, find func(smaller.Setting, attempt) (failure, bool, error)) (fails bool, err error) {
+	if !d.isWanted() {
+		return false, nil
 	}
-	return hang(err)
-}
-
-// failureIn returns the violation of the property in a search, which can be nil. One that only a lowered budget of timeouts causes is none.
-func (c *check) failureIn(s *search.Search, setting smaller.Setting) (_ failure, ok bool) {
-	if s == nil {
-		return failure{}, false
+	found, fails, err := find(setting, d.attempt)
+	if !fails || err != nil {
+		d.canGoOn = d.canGoOn || !d.trialOf(setting).isDecided
+		return false, err
 	}
-	if c.property == search.NoPanic && s.Panic != nil {
-		found := failure{lowered: setting, script: hunt.ScriptOfPanic(s)}
-		if s.Starts != nil {
-			found.activities = s.ActivitiesOf(s.PathToPanic())
-		}
-		return found, true
-	}
-	i := slices.IndexFunc(s.Checker.Properties, func(p property.Property) bool { return p.Name == c.property && p.Violated() })
-	if i < 0 || effort.IsStarved(s, setting, c.property) {
-		return failure{}, false
-	}
-	return failure{setting, hunt.ScriptOf(s, i), s.ActivitiesOf(s.PathOf(i))}, true
+	d.begin(found)
+	return true, d.shrink()
 }

@@ -62,10 +62,16 @@ func (c *check) compareLoops(found *comparison, before, after []string) {
 // ofProof is what its proof has shown the fixed twin to do, or nil.
 func (c *check) compareActivities(t *effort.Turn, proved failure, ofProof map[search.Activity]bool, found *comparison) error {
 	broken, fixed, _ := c.twinsIn(proved.lowered)
-	lost, err := c.findLosses(t, &broken, &fixed, proved, ofProof)
-	if err != nil {
-		return err
+	lost, isKnown := c.losses[proved.lowered.String()]
+	if !isKnown {
+		var err error
+		if lost, err = c.findLosses(t, &broken, &fixed, proved, ofProof); err != nil {
+			return err
+		}
+		c.losses[proved.lowered.String()] = lost
 	}
+	isShared := func(name string) bool { return found.decision.Of(name) != "" }
+	found.hasLosses = len(lost.activities) > 0 || slices.ContainsFunc(lost.sometimes, isShared)
 	where := whereText(proved.lowered)
 	for _, name := range lost.sometimes {
 		switch ofFixed := found.decision.Of(name); {

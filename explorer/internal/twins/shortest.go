@@ -14,11 +14,8 @@ import (
 
 // shortenPaths gives a result the shortest known paths: in the setting of the bug, and in that of
 // the proof.
-func (c *check) shortenPaths(t *effort.Turn, bug *effort.Answer, proved failure, r *Result) error {
-	known := slices.Clone(c.failures)
-	if r.Proof != nil {
-		known = append(known, proved)
-	}
+func (c *check) shortenPaths(proved failure, r *Result) error {
+	t, bug, known := c.outside, c.bug, slices.Clone(c.failures)
 	shortest, s, err := c.shortest(t, bug.Shown.Sys.Model, bug.Shown.Checker.Checked(), c.failures[0], known)
 	if s != nil {
 		r.ShorterBug = new(*bug)

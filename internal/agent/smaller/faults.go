@@ -15,6 +15,14 @@ func (a axis) isOfFault() bool {
 	return strings.HasPrefix(a.name, budgetPrefix) && slices.Contains(a.values, 0)
 }
 
+// lackingIn returns the budgets of the kinds of fault that only the system has.
+func (s *Space) lackingIn(setting Setting) []axis {
+	return slices.DeleteFunc(slices.Clone(s.axes), func(a axis) bool { return !a.isOfFault() || a.in(setting) > 0 })
+}
+
+// LackingFaults returns the number of the system's kinds of fault whose budgets are 0 in a setting.
+func (s *Space) LackingFaults(setting Setting) int { return len(s.lackingIn(setting)) }
+
 // WithoutFaults returns a setting in which all budgets of faults are 0.
 func (s *Space) WithoutFaults(setting Setting) Setting {
 	for _, a := range s.axes {

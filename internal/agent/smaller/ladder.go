@@ -66,6 +66,8 @@ func (r *Rung) lacksLess(other *Rung) bool {
 type Start struct {
 	Setting Setting
 	Rank    float64 // the factor by which it gets less than a chain with the rank 1
+
+	FaultsFirst bool // the chain raises no other value until it has each kind of fault
 }
 
 // chain is a sequence of ever larger settings. Its tip only rises, and is its start or a setting
@@ -74,6 +76,7 @@ type chain struct {
 	root, start Setting // root is the start that Next was given, on which this one builds
 	tip         Setting
 	rank        float64
+	faultsFirst bool
 	rungs       []*Rung // that it has chosen
 }
 
@@ -138,6 +141,10 @@ func (l *Ladder) Next(starts ...Start) (next *Rung, price float64) {
 	return next, price
 }
 
+// First returns the setting that the chain of the first start needs next, which can be the system
+// itself. Next must have been called.
+func (l *Ladder) First(f *Forecaster) Setting { return l.advance(l.chains[0], f) }
+
 // cheapestOf returns the chain with the lowest price. Without one, the price is infinite.
 func (l *Ladder) cheapestOf(chains []*chain, f *Forecaster) (best *chain, price float64) {
 	price = math.Inf(1)
@@ -170,7 +177,7 @@ func (l *Ladder) arrange(starts []Start, f *Forecaster) {
 		if i >= 0 {
 			c = l.chains[i]
 		}
-		c.rank = s.Rank
+		c.rank, c.faultsFirst = s.Rank, s.FaultsFirst
 		kept = append(kept, c)
 	}
 	root := starts[0].Setting
@@ -200,7 +207,7 @@ func (l *Ladder) arrange(starts []Start, f *Forecaster) {
 // lowestOpen returns the smallest settings from a root upward that no ended search includes.
 func (l *Ladder) lowestOpen(root Setting, f *Forecaster) []Setting {
 	for !root.IsWhole() && !l.canMake(root) {
-		root = l.step(root, f)
+		root = l.step(root, l.space.axes, f)
 	}
 	lowest := []Setting{root}
 	for _, r := range l.largestEnded() {
@@ -238,13 +245,25 @@ func (l *Ladder) advance(c *chain, f *Forecaster) Setting {
 		return c.tip
 	}
 	for !c.tip.IsWhole() {
-		to := l.step(c.tip, f)
+		to := l.step(c.tip, l.axesOf(c), f)
 		if !l.isPassed(to) {
 			return to
 		}
 		c.tip = to
 	}
 	return c.tip
+}
+
+// axesOf returns the values that the next step of a chain may raise.
+func (l *Ladder) axesOf(c *chain) []axis {
+	lacking := slices.DeleteFunc(l.space.lackingIn(c.tip), func(a axis) bool {
+		_, canRise := l.above(c.tip, a)
+		return !canRise
+	})
+	if c.faultsFirst && len(lacking) > 0 {
+		return lacking
+	}
+	return l.space.axes
 }
 
 // isPassed reports whether a setting is invalid, or included in one whose search has ended.
@@ -256,8 +275,8 @@ func (l *Ladder) isPassed(setting Setting) bool {
 // step returns the setting that follows another in a chain. It takes cheap steps together, because
 // a search for each would add up. If only the first is cheap, a value whose cost is unknown seems
 // free, and so is tried next.
-func (l *Ladder) step(from Setting, f *Forecaster) Setting {
-	to, exists := l.cheapest(from, f, func(Forecast) bool { return true })
+func (l *Ladder) step(from Setting, axes []axis, f *Forecaster) Setting {
+	to, exists := l.cheapest(from, axes, f, func(Forecast) bool { return true })
 	if !exists { // several values must rise together
 		i := slices.IndexFunc(l.space.axes, func(a axis) bool { return a.in(from) < a.top })
 		if i < 0 { // it lowers a value that only another twin can lower
@@ -268,7 +287,7 @@ func (l *Ladder) step(from Setting, f *Forecaster) Setting {
 	most := cheapSteps * f.Of(from).Work
 	isCheap := func(cost Forecast) bool { return cost.IsMeasured && cost.Work <= most }
 	for isCheap(f.Of(to)) && !l.isPassed(to) {
-		further, exists := l.cheapest(to, f, isCheap)
+		further, exists := l.cheapest(to, axes, f, isCheap)
 		if !exists || further.IsWhole() { // the system itself is known to be large
 			break
 		}
@@ -283,8 +302,8 @@ const cheapSteps = 3
 // cheapest returns the best setting that is one step above another, and has an acceptable forecast.
 // One that is known to lack less comes first, because a proof without crashes says little
 // about a system with them.
-func (l *Ladder) cheapest(from Setting, f *Forecaster, accepts func(Forecast) bool) (best Setting, exists bool) {
-	for _, a := range l.space.axes {
+func (l *Ladder) cheapest(from Setting, axes []axis, f *Forecaster, accepts func(Forecast) bool) (best Setting, exists bool) {
+	for _, a := range axes {
 		to, canRise := l.above(from, a)
 		if !canRise || !accepts(f.Of(to)) {
 			continue
@@ -333,9 +352,7 @@ func (a axis) in(s Setting) int {
 
 // with returns a setting with another value on the axis.
 func (a axis) with(s Setting, value int) Setting {
-	other := Setting{}
-	maps.Copy(other, s)
-	other[a.name] = value
+	other := s.With(a.name, value)
 	if value >= a.top {
 		delete(other, a.name)
 	}

@@ -15,7 +15,7 @@ func climb(t *testing.T, total int64, result func(*model.System) (cost int64, la
 	space := spaceOf(t, Sizes, func(*model.System) {})
 	l = space.Ladder(2)
 	for left := total; left > 0; {
-		r, _ := l.Next(Start{space.Lowest(), 1})
+		r, _ := l.Next(Start{Setting: space.Lowest(), Rank: 1})
 		if r == nil {
 			break
 		}
@@ -155,7 +155,7 @@ func TestAnUnfinishedSearchRaisesTheForecastsAboveIt(t *testing.T) {
 
 func TestALadderEndsAboveAStartOfAnotherSpace(t *testing.T) {
 	l := spaceOf(t, Sizes, func(*model.System) {}).Ladder(2)
-	if r, _ := l.Next(Start{Setting{"unknown": 1}, 1}); r != nil {
+	if r, _ := l.Next(Start{Setting: Setting{"unknown": 1}, Rank: 1}); r != nil {
 		t.Errorf("the next rung is %+v", r)
 	}
 }

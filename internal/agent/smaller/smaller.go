@@ -52,6 +52,14 @@ func (s Setting) Includes(other Setting) bool {
 	return true
 }
 
+// With returns a setting that lowers one more value, or lowers it further.
+func (s Setting) With(name string, value int) Setting {
+	other := Setting{}
+	maps.Copy(other, s)
+	other[name] = value
+	return other
+}
+
 // Largest returns those elements of a list whose settings are not included in that of another. Of equal ones, it keeps the first.
 func Largest[T any](list []T, settingOf func(T) Setting) (largest []T) {
 	for _, x := range list {
@@ -167,6 +175,9 @@ type Axis struct {
 	Least, Top int // Top is the value in the system; math.MaxInt for a budget that it does not have
 	IsBudget   bool
 }
+
+// In returns the value in a setting.
+func (a Axis) In(s Setting) int { return axis{name: a.Name, top: a.Top}.in(s) }
 
 // Axes returns the values that can be lowered: first the agents and the parameters, then the budgets of faults, and last that of timeouts.
 func (s *Space) Axes() (axes []Axis) {

@@ -2,6 +2,7 @@ package wording
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -101,13 +102,22 @@ func whyIncomplete(r *explorer.Report) string {
 	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == explorer.BoundHalt }):
 		return "no violation, but a liveness property is still pending where an agent halts, and the rest of that run is unknown"
 	case r.Effort != nil && r.EndedBy().Name == explorer.BoundEffort:
-		return fmt.Sprintf("no violation with an effort of %d, which is no proof", r.Effort.Amount)
+		return "no violation with " + effortSpent(r.Effort) + ", which is no proof"
 	case r.Walks != nil:
 		return fmt.Sprintf("no violation on %s through %s, which proves nothing", plural(*r.Walks, "walk"), states)
 	case len(r.Bounds) == 1 && r.Bounds[0].Name == explorer.BoundBoundary:
 		return "no violation in " + states + ", but nothing beyond the boundary was explored"
 	}
 	return "no violation in " + states + ", but not all was explored"
+}
+
+// effortSpent names the work that a search has done, in whole efforts.
+func effortSpent(e *explorer.Effort) string {
+	spent := int(math.Round(e.Spent * float64(e.Amount)))
+	if spent <= e.Amount {
+		return fmt.Sprintf("an effort of %d", e.Amount)
+	}
+	return fmt.Sprintf("an effort of %d, extended to %d", e.Amount, spent)
 }
 
 // unreached names the sometimes properties that no state satisfies.

@@ -15,14 +15,22 @@ import (
 
 // OfTest returns a report in the words of a test. They suggest no command for another setting,
 // because the name of its algorithm need not stand for the system of the test.
-func OfTest(r *explorer.Report) Result { return Of(r, Reader{Reader: knob.Test}) }
+func OfTest(r *explorer.Report) Result { return Twin{}.OfTest(r) }
+
+// OfTest is the function OfTest for the report of a twin.
+func (twin Twin) OfTest(r *explorer.Report) Result {
+	return Of(r, Reader{Reader: knob.Test, Twin: twin})
+}
 
 // TestLog returns the lines that a test shows of a report, with the path to its violation or its stalls. It is empty without a report.
-func TestLog(r *explorer.Report, sys *model.System) string {
+func TestLog(r *explorer.Report, sys *model.System) string { return Twin{}.TestLog(r, sys) }
+
+// TestLog is the function TestLog for the report of a twin.
+func (twin Twin) TestLog(r *explorer.Report, sys *model.System) string {
 	if r == nil {
 		return ""
 	}
-	result := OfTest(r)
+	result := twin.OfTest(r)
 	lines := []string{result.Headline}
 	if r.Violation != nil {
 		lines = append(lines, pathLines(r, sys)...)

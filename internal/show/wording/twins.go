@@ -71,3 +71,12 @@ func twins(r *explorer.TwinsReport, assuming string) string {
 	}
 	return name + " is fixed" + caveats.Count(r.Fixed.Caveats) + ": " + proof
 }
+
+// SmallestWithBug names the smallest setting in which the broken twin is known to fail. It returns "" if
+// that is the whole one.
+func SmallestWithBug(r *explorer.TwinsReport) string {
+	if r.Smallest == nil {
+		return ""
+	}
+	return printable.Line("The smallest known setting with the bug has " + smaller.Setting(r.Smallest.Lowered).String())
+}

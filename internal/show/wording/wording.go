@@ -22,6 +22,8 @@ type Reader struct {
 
 	Further string                       // the command line that searches further, or ""
 	Explore func(flags ...string) string // returns the command line that searches another setting, or ""; it can be nil
+
+	Twin Twin // zero unless the report is that of a twin
 }
 
 // explore calls Explore, unless that is nil.
@@ -140,6 +142,8 @@ func nextStep(r *explorer.Report, reader Reader) string {
 		return stepToPath(r, reader)
 	case isIncomplete && r.Effort != nil && r.Effort.Stalls != nil:
 		return "follow the path of the stall"
+	case stepOfTwin(r, reader) != "":
+		return stepOfTwin(r, reader)
 	case remedy(r, reader) != "":
 		return remedy(r, reader)
 	case isIncomplete && r.Endless:
