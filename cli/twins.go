@@ -35,7 +35,7 @@ func diffTwins(c *command.Call, older, newer *model.System, o explorer.Options) 
 		return err
 	}
 	commands := report.Commands{Explore: commandLinesOf(c, newer).inSetting}
-	commands.Twin = wording.Twin{Of: r, HasSizes: wording.HasSizes(twinOf(older).Algorithm, twinOf(newer).Algorithm)}
+	commands.Twin = wording.Twin{Of: r, Sizes: wording.SizesOf(twinOf(older), twinOf(newer))}
 	c.Status = command.StatusEnded // without a bug, nothing shows that it is fixed
 	if r.Fixed != nil {
 		commands.StrictFailure = setStatus(c, r.Fixed)

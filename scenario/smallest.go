@@ -21,11 +21,14 @@ func (pair Twins) smallestText(r *explorer.TwinsReport) string {
 	if !isSmaller {
 		return text + ".\n"
 	}
+	if pair.Algorithm == nil {
+		return text + ". For its sizes, with all your faults, make both twins with these values, beside those that choose the fix:\n    " + configInGo(config) + "\n"
+	}
 	return text + ". For its sizes, with all your faults, use\n    Config: " + configInGo(config) + ",\n"
 }
 
 // configWith returns the config of a smaller setting, and whether that lowers more than budgets. Without
-// Twins.Algorithm, it is the config of the broken twin.
+// Twins.Algorithm, it has only sizes, because any other parameter can be the one that chooses the fix.
 func (pair Twins) configWith(lowered map[string]int) (config model.Config, isSmaller bool) {
 	algorithm := pair.Broken.Algorithm
 	if algorithm == nil {
@@ -40,7 +43,7 @@ func (pair Twins) configWith(lowered map[string]int) (config model.Config, isSma
 		config.Agents, isSmaller = agents, true
 	}
 	for _, p := range algorithm.Params {
-		if value, isSet := pair.Broken.System.Params[p.Name]; isSet && value != p.Default && p.Name != pair.Fix {
+		if value, isSet := pair.Broken.System.Params[p.Name]; isSet && value != p.Default && p.IsSize {
 			config.Params[p.Name] = value
 		}
 		if value, isLowered := lowered[p.Name]; isLowered && p.IsSize {

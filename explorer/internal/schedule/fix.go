@@ -65,6 +65,12 @@ func provers() Phase {
 	return Phase{includes: func(a *Account) bool { return a.Kind.Proves() }, countsOwn: true}
 }
 
+// LeastSample returns the phase with the hunts that no time limit may shorten.
+func (s *Schedule) LeastSample() Phase {
+	const least cost.Part = 3
+	return s.enoughHunts(least.Of(s.Work))
+}
+
 // SampleOfFix returns the phases in which each sampler gets the work that it has if a test wants no
 // violation in a large system. A proof in a smaller setting cannot replace them: a wrong fix can fail
 // only in a larger one.
@@ -88,9 +94,17 @@ func (s *Schedule) LargerProofs() Phase {
 	return s.climb(s.Work, anyStep)
 }
 
+// RefundOfProvers returns the phase for a fix that still has no proof. Its smallest setting can be harder
+// than the whole one, as when a budget replaces any number of faults. So the provers of the whole setting
+// get back the slices that they have given up without a forecast.
+func (s *Schedule) RefundOfProvers() Phase {
+	p := provers()
+	p.limit = s.spentBy(p) + s.advanced
+	return p
+}
+
 // LastProof returns the phase for a test that would fail without a proof of the whole setting. Its
-// provers then get the whole allowance for themselves, whatever the forecast says. So neither a forecast
-// nor the work on smaller settings can turn a test red.
+// provers then get the whole allowance for themselves, whatever the forecast says.
 func (s *Schedule) LastProof() Phase {
 	p := provers()
 	p.limit = s.Limit

@@ -82,8 +82,9 @@ type Slice struct {
 	Runner *Account // does the work
 	Owner  *Account // pays for it
 
-	isLoan bool
-	before cost.Work // the work of the runner
+	isLoan   bool
+	advanced *cost.Work // the sum to which the slice adds, or nil
+	before   cost.Work  // the work of the runner
 }
 
 // Settle records the slice once it has run, and returns its work.
@@ -96,6 +97,9 @@ func (s Slice) Settle() cost.Work {
 	if s.isLoan {
 		s.Runner.borrowed += work
 	}
+	if s.advanced != nil {
+		*s.advanced += work
+	}
 	return work
 }
 
@@ -105,6 +109,7 @@ type Schedule struct {
 	accounts []*Account
 
 	owedToHunts cost.Work // by the last phase that was for them alone
+	advanced    cost.Work // by the provers to the ladder of a fix, only because that was urgent
 }
 
 // New returns a schedule without strategies.
@@ -147,7 +152,11 @@ func (s *Schedule) Next(p Phase, f Facts) (Slice, bool) {
 	}
 	borrower := s.borrowerFrom(runner, p, f)
 	runner = cmp.Or(borrower, runner)
-	return Slice{Runner: runner, Owner: owner, isLoan: borrower != nil, before: runner.Work}, true
+	next := Slice{Runner: runner, Owner: owner, isLoan: borrower != nil, before: runner.Work}
+	if l := f.Ladder; l != nil && runner == l.Account && owner.Kind.Proves() && !s.precedesSystem(l) {
+		next.advanced = &s.advanced
+	}
+	return next, true
 }
 
 // nextOwner returns the strategy with the least work for its weight, or nil if all are over. One

@@ -17,7 +17,7 @@ func (s *Schedule) receiverOf(owner *Account, p Phase, f Facts) *Account {
 		return descent
 	}
 	to := f.Winner
-	if l := f.Ladder; l != nil && p.has(l.Account) && s.precedesSystem(l) {
+	if l := f.Ladder; l != nil && p.has(l.Account) && (l.isUrgent() || s.precedesSystem(l)) {
 		to = l.Account
 	}
 	if to == nil || s.IsStable || f.Fails || !s.canGive(owner) || s.hasGivenEnough(owner) || scalesBetter(owner, to) {
@@ -35,19 +35,17 @@ func (s *Schedule) precedesProofs(descent *Account, f Facts) bool {
 	return descent.isRunning() && l != nil && l.LacksProof && float64(descent.Work) < l.OfStep && !s.IsStable
 }
 
+// isUrgent reports whether a fix has no proof yet. Its smallest setting then goes first whatever the
+// forecasts say, because that for the system is little more than the work which the system has had.
+//
+// Row: twins/snapshot has no proof without it.
+func (l *Ladder) isUrgent() bool { return l.LacksProof && l.HasStep && !l.IsOver }
+
 // precedesSystem reports whether a ladder should get more work than the system itself: its setting
 // is cheaper, and it has had less than a multiple of the forecast for the system.
 //
 // Row: twins/preupgrade loses its proof without it.
-//
-// A fix first needs some proof. Its smallest setting then goes first whatever the forecasts say, because
-// that for the system is little more than the work which the system has had.
-//
-// Row: twins/snapshot has no proof without it.
 func (s *Schedule) precedesSystem(l *Ladder) bool {
-	if l.LacksProof && l.HasStep {
-		return !l.IsOver
-	}
 	multiple := 2.0
 	if s.Aim == AtProof && !l.IsOfFix { // only the system itself can pass such a test
 		multiple = 0.2

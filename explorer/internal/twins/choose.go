@@ -23,26 +23,19 @@ func (c *check) assess(whole *verdict.Findings, decision verdict.Decision) (*com
 		found.choose(nil, c.failures[indexOf(c.failures, smaller.Whole())])
 		return found, c.compare(found, whole)
 	}
-	proofs := c.largestProofs(slices.DeleteFunc(slices.Clone(whole.Smaller), func(s verdict.Smaller) bool { return !c.provesFix(s) }))
-	if len(proofs) == 0 {
-		return found, c.compare(found, whole)
+	// A loss can be due to a setting that is too small. But only a setting that includes it can show
+	// that: in another, the broken twin may not do the lost work either.
+	isUseless := func(s verdict.Smaller) bool {
+		return !c.provesFix(s) || (c.lossy != nil && !s.Lowered.Includes(c.lossy))
 	}
-	// Of equally good settings, one is better if the fixed twin does all its work there.
-	for i, s := range proofs {
-		_, isSurveyed := c.losses[s.Lowered.String()]
-		if i > 0 && (c.byUse(s, proofs[0]) > 0 || !found.hasLosses || (!isSurveyed && !c.canCompareMore())) {
-			break
-		}
-		next := &comparison{decision: decision}
-		next.choose(&s, c.failures[indexOf(c.failures, s.Lowered)])
-		if err := c.compare(next, whole); err != nil {
-			return nil, err
-		}
-		if i == 0 || (!next.hasLosses && next.proof.Causes == nil) {
-			found = next
-		}
+	if proofs := c.proofsByUse(slices.DeleteFunc(slices.Clone(whole.Smaller), isUseless)); len(proofs) > 0 {
+		found.choose(&proofs[0], c.failures[indexOf(c.failures, proofs[0].Lowered)])
 	}
-	return found, nil
+	err := c.compare(found, whole)
+	if found.hasLosses {
+		c.lossy = found.proved.lowered
+	}
+	return found, err
 }
 
 // canCompareMore reports whether the twins have been compared for less than an effort.
@@ -67,7 +60,7 @@ func (c *check) compare(found *comparison, whole *verdict.Findings) error {
 }
 
 // findBugInProofs tries the broken twin in the settings in which the fix is proved, the best first,
-// until it fails in one. All its searches together get a third of an effort.
+// until it fails in one. The searches of one call get a third of an effort.
 func (c *check) findBugInProofs(results []verdict.Smaller, decision verdict.Decision) error {
 	before := c.outside.Work
 	defer func() { c.checked += c.outside.Work - before }()

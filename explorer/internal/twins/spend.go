@@ -55,10 +55,20 @@ func (c *check) runPhases(e *effort.Effort) error {
 	for phase := range e.Schedule.BetterProofs(func() search.Work { return c.outside.Unpaid }) {
 		c.improve(e, phase, nil)
 	}
-	for _, phase := range e.Schedule.SampleOfFix() {
-		e.Run(phase, nil)
-	}
+	c.sample(e)
 	return c.removeDoubts(e)
+}
+
+// sample looks for a violation of the fixed twin in the whole setting. Beyond the least sample, it leaves
+// time for the comparison of the twins.
+func (c *check) sample(e *effort.Effort) {
+	e.Run(e.Schedule.LeastSample(), nil)
+	for _, phase := range e.Schedule.SampleOfFix() {
+		hasMore := e.Run(phase, func() bool { return e.Decision().IsFinal || !c.fixed.HasTime() })
+		if hasMore && !e.HasReached(phase) && !e.Decision().IsFinal {
+			e.Note("the sample of the fixed twin has ended early, after a third of the time limit: a higher limit can get further")
+		}
+	}
 }
 
 // proveAnySetting spends the work of the effort, and then its extensions until the fix has a proof.
@@ -106,8 +116,12 @@ func (c *check) removeDoubts(e *effort.Effort) error {
 		return nil
 	}
 	found, err := c.assess(e.Findings(), *e.Decision())
-	if err != nil || found.proof == nil {
+	if err != nil {
 		return err
+	}
+	if found.proof == nil {
+		e.Run(e.Schedule.RefundOfProvers(), func() bool { return e.Decision().Proves(c.property) })
+		return nil
 	}
 	if found.hasLosses {
 		known := len(e.Findings().Smaller)
