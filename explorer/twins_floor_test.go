@@ -123,3 +123,66 @@ func TestTwinsNameTheSmallestSettingWithTheBug(t *testing.T) {
 		t.Errorf("the bug needs the whole setting, but the smallest is %+v", r.Smallest)
 	}
 }
+
+// twoSizes returns a twin with the sizes a and b, which are 1 or 2. Its first agent counts to a number that
+// depends on them, and the broken one can fall on the way. The second agent serves if it is told to.
+func twoSizes(t *testing.T, isBroken bool, top func(a, b int) int, serves func(a int) bool) explorer.Twin {
+	params := []model.Param{{Name: "a", Default: 2, Min: 1, Max: 2, IsSize: true}, {Name: "b", Default: 2, Min: 1, Max: 2, IsSize: true}}
+	algorithm := &model.Algorithm{Name: "two", Params: params, Make: func(c model.Config) model.System {
+		a, b := c.Params["a"], c.Params["b"]
+		serve := model.Action[int, int]{Name: "serve", Do: func(n int) (int, []model.Message[int], bool) { return 1, nil, n == 0 && serves(a) }}
+		count := model.Action[int, int]{Name: "count", Do: func(n int) (int, []model.Message[int], bool) {
+			if isBroken && n == 2 {
+				return -1, nil, true
+			}
+			return n + 1, nil, n >= 0 && n < top(a, b)
+		}}
+		agent := func(action model.Action[int, int]) model.Node {
+			return model.Of(scripted[int, int]{actions: []model.Action[int, int]{action}})
+		}
+		sys := systemOf(agent(count), agent(serve))
+		sys.Properties = []model.Property{model.Always("stands", func(v model.View) error { return errorIf(floorOf(v) < 0) })}
+		return sys
+	}}
+	sys, err := algorithm.System(model.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return explorer.Twin{System: sys, Algorithm: algorithm}
+}
+
+func proveTwins(t *testing.T, broken, fixed explorer.Twin) *explorer.TwinsReport {
+	t.Helper()
+	r, err := explorer.ExploreTwinsWith(t.Context(), broken, fixed, explorer.Options{Effort: 1, Aim: explorer.AimAtHolds}, 200_000_000)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// With a=1, neither twin serves, so a proof there must not replace the one that has shown the loss.
+func TestAKnownLossIsNotHiddenByAnotherSetting(t *testing.T) {
+	top := func(a, b int) int {
+		if a == 2 && b == 2 {
+			return 1 << 30
+		}
+		return 10*a + b
+	}
+	r := proveTwins(t, twoSizes(t, true, top, func(a int) bool { return a == 2 }), twoSizes(t, false, top, func(int) bool { return false }))
+	if !slices.ContainsFunc(r.Fixed.Caveats, func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatLostActivity }) {
+		t.Errorf("the proof is %+v, with the caveats %v", r.Proof, r.Fixed.Caveats)
+	}
+}
+
+func TestAFloorThatIsHarderThanTheWholeCostsNoProof(t *testing.T) {
+	top := func(a, b int) int {
+		if a == 2 && b == 2 {
+			return 3000
+		}
+		return 1 << 30
+	}
+	never := func(int) bool { return false }
+	if r := proveTwins(t, twoSizes(t, true, top, never), twoSizes(t, false, top, never)); r.Proof == nil {
+		t.Errorf("after %v efforts, the fixed twin is %s", r.Fixed.Effort.Spent, r.Fixed.Verdict)
+	}
+}

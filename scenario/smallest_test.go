@@ -77,15 +77,18 @@ func TestTheConfigOfTheSmallestSetting(t *testing.T) {
 		"both":               {plain, values{"agents": 1, "steps": 2}, `Agents: 1, Params: map[string]int{"steps": 2}`},
 		"only a budget":      {plain, values{"max-drops": 0}, ""},
 		"the user's config":  {ofUser, values{"steps": 2}, `Agents: 5, Params: map[string]int{"colour": 7, "fix": 1, "rails": 2, "steps": 2}`},
-		"finished systems":   {Twins{Broken: ofUser.Broken, Fixed: ofUser.Fixed}, values{"steps": 2}, `Agents: 5, Params: map[string]int{"colour": 7, "fix": 1, "rails": 2, "steps": 2}`},
+		"finished systems":   {Twins{Broken: ofUser.Broken, Fixed: ofUser.Fixed}, values{"steps": 2}, `Agents: 5, Params: map[string]int{"rails": 2, "steps": 2}`},
 		"without algorithms": {Twins{Broken: upTo(2), Fixed: upTo(9)}, values{"max-timeouts": 2}, ""},
 	} {
 		text := c.pair.smallestText(&explorer.TwinsReport{Smallest: &explorer.SmallestSetting{Lowered: c.lowered}})
 		want := ""
 		if c.want != "" {
-			want = "model.Config{" + c.want + "},\n"
+			want = "model.Config{" + c.want + "}\n"
 		}
-		_, got, _ := strings.Cut(text, "\n    Config: ")
+		if c.want != "" && c.pair.Algorithm != nil { // only these twins have the field
+			want = "Config: model.Config{" + c.want + "},\n"
+		}
+		_, got, _ := strings.Cut(text, "\n    ")
 		if got != want || !strings.HasPrefix(text, "The smallest known setting with the bug has ") {
 			t.Errorf("%s: want the config %q, got:\n%s", name, want, text)
 		}
@@ -136,7 +139,7 @@ func TestFailingTwinsShowWhatTheyKnow(t *testing.T) {
 	}{
 		"a caveat":         {forCaveat, "fails on 1 caveat", `"steps": 2`},
 		"no proof":         {unproved, "MustProve asks for a proof of the fix.", `"colour": 7, "steps": 2`},
-		"finished systems": {Twins{Broken: unproved.Broken, Fixed: unproved.Fixed, MustProve: true}, "MustProve asks for a proof of the fix.", `"colour": 7, "steps": 2`},
+		"finished systems": {Twins{Broken: unproved.Broken, Fixed: unproved.Fixed, MustProve: true}, "MustProve asks for a proof of the fix.", `"steps": 2`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			failure := checkTwins(t.Context(), t, c.pair, time.Minute)
@@ -144,7 +147,7 @@ func TestFailingTwinsShowWhatTheyKnow(t *testing.T) {
 				c.reason,
 				"The broken twin: violated: stands, after 3 moves: it has fallen down the stairs",
 				"stumble  2 → -1",
-				"Config: model.Config{Agents: 1, Params: map[string]int{" + c.params + "}},\n",
+				" model.Config{Agents: 1, Params: map[string]int{" + c.params + "}}",
 				caulkLine("serve", nameOf(t)+brokenVariant) + "\n",
 				caulkLine("explore", nameOf(t), "--svg", "states.svg"),
 			} {

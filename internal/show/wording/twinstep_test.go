@@ -39,10 +39,10 @@ func TestTheStepOfABrokenTwinKeepsTheFaults(t *testing.T) {
 	lowerFaults := &explorer.Remedy{Lower: "max-crashes"}
 	for want, r := range map[string]*explorer.Report{
 		"lower servers and keep all faults, or raise Options.Effort to 4": unproved(explorer.Effort{Factors: factors, Remedy: lowerFaults}),
-		"lower the number of agents or requests and keep all faults":      unproved(explorer.Effort{Factors: factors[:1], Remedy: lowerFaults}),
+		"lower calls and keep all faults":                                 unproved(explorer.Effort{Factors: factors[:1], Remedy: lowerFaults}),
 		"check that the broken twin has it":                               {Verdict: explorer.Holds},
 	} {
-		reader := Reader{Reader: knob.Test, Twin: Twin{Of: &explorer.TwinsReport{Broken: r}}}
+		reader := Reader{Reader: knob.Test, Twin: Twin{Of: &explorer.TwinsReport{Broken: r}, Sizes: []string{"calls", "servers"}}}
 		if got := nextStep(r, reader); !strings.HasPrefix(got, "to find the bug, "+want) {
 			t.Errorf("the step is %q, want %q", got, want)
 		}
@@ -52,17 +52,17 @@ func TestTheStepOfABrokenTwinKeepsTheFaults(t *testing.T) {
 func TestTheStepOfAFixWithoutAProof(t *testing.T) {
 	broken := &explorer.Report{Verdict: explorer.Violated, Violation: &explorer.Violation{}}
 	for name, c := range map[string]struct {
-		remedy   explorer.Remedy
-		hasSizes bool
-		want     string // the end of the step
+		remedy explorer.Remedy
+		sizes  []string
+		want   string // the end of the step
 	}{
-		"a forecast":       {explorer.Remedy{Forecast: &explorer.Forecast{Effort: 5}}, true, ": raise Options.Effort to 5"},
-		"a low forecast":   {explorer.Remedy{Forecast: &explorer.Forecast{Effort: 1}}, true, ": raise Options.Effort to 2"},
-		"no sizes":         {explorer.Remedy{}, false, "with IsSize for the parameters that can be lower"},
-		"nothing to lower": {explorer.Remedy{HasNothingToLower: true}, true, "simplify the model, or raise Options.Effort to 4"},
+		"a forecast":       {explorer.Remedy{Forecast: &explorer.Forecast{Effort: 5}}, []string{"servers"}, ": raise Options.Effort to 5"},
+		"a low forecast":   {explorer.Remedy{Forecast: &explorer.Forecast{Effort: 1}}, []string{"servers"}, ": raise Options.Effort to 2"},
+		"no sizes":         {explorer.Remedy{}, nil, "with IsSize for the parameters that can be lower"},
+		"nothing to lower": {explorer.Remedy{HasNothingToLower: true}, []string{"servers"}, "simplify the model, or raise Options.Effort to 4"},
 	} {
 		fixed := unproved(explorer.Effort{Remedy: &c.remedy})
-		twin := Twin{Of: &explorer.TwinsReport{Broken: broken, Fixed: fixed}, HasSizes: c.hasSizes}
+		twin := Twin{Of: &explorer.TwinsReport{Broken: broken, Fixed: fixed}, Sizes: c.sizes}
 		got := nextStep(fixed, Reader{Reader: knob.Test, Twin: twin})
 		if !strings.HasSuffix(got, c.want) || strings.Contains(got, noHope) {
 			t.Errorf("%s: the step is %q, want it to end with %q", name, got, c.want)
