@@ -25,6 +25,7 @@ import (
 	"syscall"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/internal/sys/children"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -39,6 +40,8 @@ type Streams struct {
 // the exit status. The first interrupt ends a search, which then reports what
 // it found. Other work, such as a replay or a drawing, gets one more second; then Main
 // ends the process with status 3. The second interrupt kills the process.
+//
+// With --aim deep-bugs, Main runs the program again in child processes, with the same arguments.
 func Main(algorithms []model.Algorithm) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -49,7 +52,7 @@ func Main(algorithms []model.Algorithm) int {
 		log("interrupted: the outputs that were not finished are not written")
 		os.Exit(command.StatusEnded)
 	})
-	status := p.Run(ctx, os.Args[1:])
+	status := p.Run(children.With(ctx, "the command", os.Args[1:]), os.Args[1:])
 	p.Watchdog.Pause() // for good: the caller can have more to do
 	return status
 }

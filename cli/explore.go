@@ -15,6 +15,7 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/internal/show/wording"
+	"github.com/caulk-go/caulk/internal/sys/children"
 	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -43,7 +44,7 @@ Exit status:
      effort of a service can; or an agent halts while a liveness
      property is pending
 
-If a search does not end soon, add --effort 1. caulk then divides about 30 s among the complete search, hunts for deep violations, smaller settings, and a proof on a set.
+If a search does not end soon, add --effort 1. caulk then divides about 30 s among the complete search, hunts for deep violations, smaller settings, and a proof on a set. For a nightly search on all cores, give a higher effort and --aim deep-bugs.
 
 A random search is never complete: it needs a limit, and exits with 3 if it finds no violation.
 
@@ -76,6 +77,11 @@ func readExplore(c *command.Call) (*model.System, explorer.Options, *output.File
 }
 
 func explore(c *command.Call) error {
+	if children.IsChild() { // it opens no outputs
+		sys, options := flags.ReadResumable(c)
+		_, err := search(c, sys, options)
+		return err
+	}
 	sys, options, out := readExplore(c)
 	options.Explain = explanation(c)
 	options.AnyPath = true
@@ -124,6 +130,9 @@ func (agentsSubject) ReadSystem(c *command.Call, base *trace.Setting) *model.Sys
 
 func (agentsSubject) CheckEffort(c *command.Call) {
 	for _, name := range notWithEffort() {
+		if name == "shard" && c.IsSet(name) {
+			continue // flags.ReadSearch knows the aim
+		}
 		if c.IsSet(name) {
 			c.Check(command.Hintf("omit one of the two", "--effort and --%s: an effort chooses its own searches", name))
 		}

@@ -11,12 +11,14 @@ import (
 // mergeCommand combines the reports of shards.
 func mergeCommand() *command.Command {
 	return &command.Command{
-		Name:        "merge",
-		Usage:       "combine the reports of the shards of a random search",
-		ArgsUsage:   "REPORT...",
-		Description: `Reads the reports that explore --search random --shard I/N --json REPORT has written, and shows the shortest violation in any of them. The exit status is 1 if there is a violation, or with --strict a caveat, 3 if there is none, and 2 if the reports do not belong together.`,
-		Flags:       append(strictFlags(), reportFlags()...),
-		Action:      merge,
+		Name:      "merge",
+		Usage:     "combine the reports of the shards of a search",
+		ArgsUsage: "REPORT...",
+		Description: `Reads the reports that explore --search random --shard I/N --json REPORT has written, and shows the shortest violation in any of them. The exit status is 1 if there is a violation, or with --strict a caveat, 3 if there is none, and 2 if the reports do not belong together.
+
+For the shards of an effort with --aim deep-bugs, it shows the report that one machine would give. Without a violation, the exit status is then 0, or 3 if a shard is missing or has ended early.`,
+		Flags:  append(strictFlags(), reportFlags()...),
+		Action: merge,
 	}
 }
 

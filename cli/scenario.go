@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -46,6 +47,7 @@ func useScenario(c *command.Call, s *servicetest.Scenario) {
 		replaced = notWithEffort()
 	case c.IsSet("search"):
 		replaced = []string{"effort", "aim", "seed", "shard"}
+	case c.IsSet("shard") && slices.Contains(s.Flags, explorer.AimAtDeepBugs.String()):
 	case c.IsSet(notWithEffort()...) && slices.Contains(s.Flags, "--effort"), !c.Has("effort"):
 		replaced = []string{"effort", "aim", "seed"}
 	}

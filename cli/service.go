@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"os"
 	"os/signal"
@@ -14,6 +15,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/sys/children"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -41,6 +43,7 @@ func runOnService(test servicetest.Test) int {
 		setting := test.Scenario.Setting
 		setting.Algo = line[0]
 		p.Subject = scenarioSubject{defaults: &setting}
+		ctx = children.With(ctx, test.Name, children.OfTest(flag.Lookup("test.run").Value.String()))
 	}
 	for _, cmd := range p.Commands {
 		if cmd.Name == "explore" && test.Scenario == nil {

@@ -37,6 +37,7 @@ const (
 	BoundInterrupted = search.Interrupt   // the context has ended
 	BoundEndless     = search.EndlessPile // the search could never be complete; see IfEndless
 	BoundWalks       = search.IdleWalks   // a random search finds no new states
+	BoundShards      = "shards"           // Merge lacks the reports of the shards of AimAtDeepBugs that Limit names
 )
 
 // EndedBy returns the bound that has ended the search. Its Name is empty if there is none: the search has

@@ -39,9 +39,10 @@ func (w watch) show(p search.Progress) {
 
 func (w watch) progress(p search.Progress) Progress {
 	spent := w.spent()
+	_, limit := w.planned()
 	return Progress{
 		States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: memory.InUse(), Elapsed: time.Since(w.started),
-		Step: w.step, Spent: min(1, float64(spent)/float64(w.question.Limit)), Violated: p.Violated,
+		Step: w.step, Spent: min(1, float64(spent)/float64(limit)), Violated: p.Violated,
 		EffortSpent: w.shareOf(spent), IsCheckingLiveness: p.IsCheckingLiveness,
 	}
 }
@@ -90,8 +91,9 @@ func (w watch) checkPace() {
 		return
 	}
 	p := w.progress(search.Progress{States: w.search.States, Depth: w.search.Deepest})
+	amount := int(w.question.Work / w.session.Unit)
 	p.Slow = fmt.Sprintf("at this pace, an effort of %d takes about %s instead of %s; "+knob.MaxTime.String()+" limits that",
-		w.opts.Effort, pace.Words(estimate), pace.Words(time.Duration(w.opts.Effort)*usualTime))
+		amount, pace.Words(estimate), pace.Words(time.Duration(amount)*usualTime))
 	if w.opts.Progress == nil {
 		fmt.Fprintf(os.Stderr, "caulk: %s.\n", p.Slow)
 		return

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// Shard is one of several parts of a random search. The parts make different walks, and need no
-// connection. Merge combines their reports.
+// Shard is one of several parts of a random search, or of an effort with AimAtDeepBugs. The parts make
+// different walks, and need no connection. Merge combines their reports.
 type Shard struct {
 	Number int `json:"number"` // from 1 to Of
 	Of     int `json:"of"`
@@ -21,11 +21,20 @@ func (s Shard) String() string { return fmt.Sprintf("%d/%d", s.Number, s.Of) }
 // the same states, so counts of states are the largest of any shard. Notes say this, and whether shards
 // are missing. A note that every shard has stays. Merge returns an error if the reports are not
 // different shards of the same search.
+//
+// For the shards of an effort, the result is the report that one machine would give. If shards are
+// missing, the bound BoundShards names them or, if there is a violation, a note.
 func Merge(reports []*Report) (*Report, error) {
-	if len(reports) == 0 || slices.ContainsFunc(reports, func(r *Report) bool { return !r.isShard() }) {
-		return nil, errors.New("only unmodified reports of shards of a random search can be merged")
+	if len(reports) > 0 && !slices.ContainsFunc(reports, func(r *Report) bool { return !r.isShardOfEffort() }) {
+		return mergeRounds(reports)
 	}
-	reports = slices.SortedStableFunc(slices.Values(reports), func(a, b *Report) int { return cmp.Compare(a.Shard.Number, b.Shard.Number) })
+	if len(reports) == 0 || slices.ContainsFunc(reports, func(r *Report) bool { return !r.isShard() }) {
+		return nil, errors.New("only unmodified reports of shards of one search can be merged")
+	}
+	reports, err := inOrder(reports)
+	if err != nil {
+		return nil, err
+	}
 	first := reports[0]
 	all := &Report{
 		Schema: Schema, Setting: first.Setting, Search: first.Search, Seed: first.Seed, Walks: new(int64),
@@ -33,6 +42,20 @@ func Merge(reports []*Report) (*Report, error) {
 		Reduce: append([]string{}, first.Reduce...), Unexercised: slices.Clone(first.Unexercised), Caveats: withSubjects(first.Caveats),
 		Notes: slices.Clone(first.Notes),
 	}
+	for _, r := range reports {
+		all.add(r)
+	}
+	all.Notes = slices.Insert(all.Notes, 0, "shards can visit the same states, so the number of states is that of the largest shard")
+	if len(reports) < first.Shard.Of {
+		all.Notes = append(all.Notes, fmt.Sprintf("there are reports of only %d of %d shards", len(reports), first.Shard.Of))
+	}
+	return all, nil
+}
+
+// inOrder sorts the reports of shards. It is an error unless they are different shards of one search.
+func inOrder(reports []*Report) ([]*Report, error) {
+	reports = slices.SortedStableFunc(slices.Values(reports), func(a, b *Report) int { return cmp.Compare(a.Shard.Number, b.Shard.Number) })
+	first := reports[0]
 	for i, r := range reports {
 		if r.Shard.Of != first.Shard.Of || *r.Seed != *first.Seed || !slices.Equal(r.Flags(), first.Flags()) ||
 			!slices.EqualFunc(r.Properties, first.Properties, func(p, q PropertyReport) bool { return p.Name == q.Name }) {
@@ -41,13 +64,8 @@ func Merge(reports []*Report) (*Report, error) {
 		if i > 0 && r.Shard == reports[i-1].Shard {
 			return nil, fmt.Errorf("there are two reports of shard %s", r.Shard)
 		}
-		all.add(r)
 	}
-	all.Notes = slices.Insert(all.Notes, 0, "shards can visit the same states, so the number of states is that of the largest shard")
-	if len(reports) < first.Shard.Of {
-		all.Notes = append(all.Notes, fmt.Sprintf("there are reports of only %d of %d shards", len(reports), first.Shard.Of))
-	}
-	return all, nil
+	return reports, nil
 }
 
 // isShard reports whether a report can be that of a shard.

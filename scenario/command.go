@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -110,8 +111,8 @@ func caulkLine(words ...string) string {
 //
 // Each command names the test, because nothing else is known to make its system. The test can have
 // changed any part of what an algorithm has made, and no program need have that algorithm.
-func commands(t testing.TB, variant string, r *explorer.Report) string {
-	return reproducing(t) + "\n" + drawing(nameOf(t)+variant, r)
+func commands(t testing.TB, variant string, r *explorer.Report, given givenFlags) string {
+	return reproducing(t, given.ofTest...) + "\n" + drawing(nameOf(t)+variant, r, given.ofCaulk...)
 }
 
 // commandsOfTwins is commands for both twins.
@@ -119,7 +120,10 @@ func commandsOfTwins(t testing.TB, r *explorer.TwinsReport) string {
 	return reproducing(t) + "\nThe broken twin. " + drawing(nameOf(t)+brokenVariant, r.Broken) + "\nThe fixed twin. " + drawing(nameOf(t), r.Fixed)
 }
 
-func reproducing(t testing.TB) string { return "To reproduce it:\n    " + goTest(t) }
+// reproducing returns the lines that say how to run a test again, with some flags that need no quotes.
+func reproducing(t testing.TB, flags ...string) string {
+	return "To reproduce it:\n    " + strings.Join(append([]string{goTest(t)}, flags...), " ")
+}
 
 // goTest returns a line that runs only a test.
 func goTest(t testing.TB) string {
@@ -127,15 +131,18 @@ func goTest(t testing.TB) string {
 	return shell.Line(append(words, "-run", source.Pattern(t.Name()))...)
 }
 
-// drawing returns the lines that say how to look at the system with a name.
-func drawing(name string, r *explorer.Report) string {
+// drawing returns the lines that say how to look at the system with a name. The flags are those of its search.
+func drawing(name string, r *explorer.Report, flags ...string) string {
+	explore := func(output ...string) string {
+		return caulkLine(slices.Concat([]string{"explore", name}, flags, output)...)
+	}
 	const install = "(after go install github.com/caulk-go/caulk/cmd/caulk@main)"
 	if r == nil || r.Violation == nil {
-		return fmt.Sprintf("To draw it, or to step through it in a browser %s:\n    %s\n    %s", install, caulkLine("explore", name, "--svg", "states.svg"), caulkLine("serve", name))
+		return fmt.Sprintf("To draw it, or to step through it in a browser %s:\n    %s\n    %s", install, explore("--svg", "states.svg"), caulkLine("serve", name))
 	}
-	text := fmt.Sprintf("To draw it, or to try other moves in a browser %s:\n    %s\n    %s", install, caulkLine("explore", name, "--sequence", outcome.PictureFile), caulkLine("serve", name))
+	text := fmt.Sprintf("To draw it, or to try other moves in a browser %s:\n    %s\n    %s", install, explore("--sequence", outcome.PictureFile), caulkLine("serve", name))
 	text += fmt.Sprintf("\nTo debug a handler, save the path, add your prints, and replay it (for a breakpoint, see scenario.Debug):\n    %s\n    %s",
-		caulkLine("explore", name, "--json", pathFile), caulkLine("replay", pathFile, "--debug"))
+		explore("--json", pathFile), caulkLine("replay", pathFile, "--debug"))
 	if outcome.IsWanted() {
 		return text
 	}

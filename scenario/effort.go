@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
@@ -47,10 +48,10 @@ func hasNoViolation(r *explorer.Report) bool {
 
 // checkExtent describes why a report that matches a case has still shown too little, or returns "". It adds the caveats of
 // Want.Proved to the report, and removes those that this proof answers.
-func checkExtent(ctx context.Context, c Case, o explorer.Options, r *explorer.Report) string {
+func checkExtent(ctx context.Context, t *testing.T, c Case, o explorer.Options, r *explorer.Report) string {
 	var proved []explorer.PropertyReport
 	if c.Want.Proved != nil {
-		proof, failure := prove(ctx, c, o)
+		proof, failure := prove(ctx, t, c, o)
 		if failure != "" {
 			return failure
 		}
@@ -141,7 +142,7 @@ func endedText(r *explorer.Report) string {
 }
 
 // prove implements Want.Proved. It returns the report of the proof, or a description of the failure.
-func prove(ctx context.Context, c Case, o explorer.Options) (_ *explorer.Report, failure string) {
+func prove(ctx context.Context, t *testing.T, c Case, o explorer.Options) (_ *explorer.Report, failure string) {
 	setting := smaller.Setting(c.Want.Proved)
 	space, changed := smaller.New(&c.System, o.Algorithm, smaller.Sizes)
 	if err := space.Check(setting); err != nil {
@@ -161,7 +162,7 @@ func prove(ctx context.Context, c Case, o explorer.Options) (_ *explorer.Report,
 		Workers: o.Workers, MaxTime: o.MaxTime, MaxMemory: o.MaxMemory, HandlerTime: o.HandlerTime,
 		Symmetry: o.Symmetry, Shift: o.Shift, CheapLabels: true, IfEndless: explorer.TrySetAndStop, Progress: o.Progress,
 	}
-	proof, err := explorer.Explore(ctx, sys, complete)
+	proof, err := explore(ctx, t, sys, complete)
 	switch {
 	case err != nil:
 		return nil, fmt.Sprintf("Want.Proved: the search with %s returned an error: %s", setting, err)

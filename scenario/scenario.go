@@ -15,6 +15,7 @@ import (
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/show/wording"
+	"github.com/caulk-go/caulk/internal/sys/children"
 	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -141,7 +142,11 @@ type Want struct {
 }
 
 // Run runs each case as a parallel subtest, so cases must not share mutable data. Run returns
-// before the subtests do.
+// before the subtests do. A case that runs out of memory beside others is searched again when they have
+// ended.
+//
+// A case with explorer.AimAtDeepBugs runs its test again in child processes, one for each further core.
+// For such a case, the flags -caulk.effort and -caulk.seed replace Options.Effort and Options.Seed.
 //
 // If Options.MaxTime is not set, a search can use nine tenths of the time left before the deadline
 // of go test, and less in the last half minute. If it is stopped then, the case fails, whatever it
@@ -162,6 +167,7 @@ func Run(t *testing.T, cases []Case) {
 		t.Run(name, func(t *testing.T) {
 			t.Helper()
 			c.Options.Aim = aimOf(c)
+			c.Options = withFlags(c.Options)
 			_, isCommand := selected(t)
 			if err != nil {
 				t.Fatal(printable.Line(err.Error()))
@@ -169,10 +175,13 @@ func Run(t *testing.T, cases []Case) {
 			if isCommand {
 				runCommand(t, "", c.System, c.Options, c.edited.names...)
 			}
+			if children.IsChild() {
+				serveParent(t, c)
+			}
 			finish := outcome.Begin(t, nameOf(t), 1)
 			failure := inParallel(t, func(interrupt context.Context) string {
 				t.Helper()
-				return check(interrupt, t, c, timeLeft(t), notes...)
+				return check(withChildren(interrupt, t), t, c, timeLeft(t), notes...)
 			})
 			finish(nil)
 			if failure != "" {
@@ -198,18 +207,18 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration, 
 		options.Progress = leavingTimeToReport(options.Progress, time.Now().Add(left), cancel)
 	}
 	options.CheapLabels = options.CheapLabels || !c.Want.readsLabels()
-	report, err := explorer.Explore(ctx, c.System, options)
+	report, err := explore(ctx, t, c.System, options)
 	failure := mismatch(c.Want.current(&c.System, report, err), report, err)
 	if failure != "" && canDifferWhenStable(c, report) {
 		options = withStableCounts(options, c.Want)
-		stable, err := explorer.Explore(ctx, c.System, options)
+		stable, err := explore(ctx, t, c.System, options)
 		if mismatch(c.Want.current(&c.System, stable, err), stable, err) == "" && !losesFinding(c.Want, report, stable) {
 			report, failure = stable, ""
 		}
 	}
 	isOfSmaller := false
 	if failure == "" && err == nil {
-		failure = checkExtent(ctx, c, options, report)
+		failure = checkExtent(ctx, t, c, options, report)
 		isOfSmaller = c.Want.Proved != nil
 	}
 	if why := whyStopped(interrupt, limit, c.Options, report); why != "" {
@@ -228,9 +237,9 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration, 
 	}
 	text := printable.Lines(describe(report, &c.System) + failure)
 	if isOfSmaller { // the command caulk would search the system of the case
-		return strings.TrimRight(text, "\n") + "\n" + reproducing(t)
+		return strings.TrimRight(text, "\n") + "\n" + reproducing(t, flagsGivenTo(c.Options).ofTest...)
 	}
-	return strings.TrimRight(text, "\n") + "\n" + commands(t, "", report)
+	return strings.TrimRight(text, "\n") + "\n" + commands(t, "", report, flagsGivenTo(c.Options))
 }
 
 // mismatch compares the report or error of a search with w, and returns a description of the

@@ -18,6 +18,8 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 	switch {
 	case r == nil || o.StableCounts || o.Resume != "" || cutByTime(r):
 		return false
+	case o.Aim == explorer.AimAtDeepBugs: // no earlier release has it
+		return false
 	case r.Effort != nil: // in an earlier release, another search can have come first, or no proof at all
 		isProvedUntested := r.Verdict == explorer.Untested && wanted == explorer.Incomplete
 		hasOtherProof := r.Effort.Proved != nil && wanted != explorer.Violated

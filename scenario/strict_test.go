@@ -97,7 +97,7 @@ func TestTheCaveatsOfLiveness(t *testing.T) {
 			Properties: []explorer.PropertyReport{{Name: "p", Verdict: explorer.Incomplete, Tested: 1}},
 			Effort:     &explorer.Effort{SampledRuns: map[string]int64{"p": c.runs}},
 		}
-		wantFailure(t, name, checkExtent(t.Context(), Case{System: sys, Want: c.want}, explorer.Options{}, r), c.says)
+		wantFailure(t, name, checkExtent(t.Context(), t, Case{System: sys, Want: c.want}, explorer.Options{}, r), c.says)
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+
+	"github.com/caulk-go/caulk/internal/sys/children"
 )
 
 // Wanted returns the test as the command line names it, or "" if the caulk command has not started this program.
@@ -18,6 +20,9 @@ func Wanted() string {
 // Run runs the command line of CommandVariable on a test, and ends the process. It returns only with an error.
 func Run(test Test) error {
 	reached := os.Getenv(ReachedVariable)
+	if children.IsChild() { // the file is that of its parent
+		reached = os.DevNull
+	}
 	if err := os.WriteFile(reached, []byte("running"), 0o600); err != nil {
 		return err
 	}

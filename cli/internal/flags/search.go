@@ -48,7 +48,7 @@ func Order() []command.Flag {
 	return []command.Flag{
 		{Name: "search", Category: searchCategory, Value: "ORDER", Doc: strings.Join(help, "; ") + " (default: bfs)"},
 		{Name: "seed", Category: searchCategory, Value: "N", Doc: "seed of a random search or an effort: the same seed gives the same walks (default: 0)"},
-		{Name: "shard", Category: searchCategory, Value: "I/N", Doc: "make only part I of N of the random walks; merge combines the reports"},
+		{Name: "shard", Category: searchCategory, Value: "I/N", Doc: "make only part I of N of the random walks, or of an effort with --aim deep-bugs; merge combines the reports"},
 		{Name: "reduce", Category: searchCategory, Value: "HOW", Doc: "none: count every state (default: a search of more than 65,536 states removes messages that will be ignored for ever, if that helps; the result is the same)"},
 		{Name: "keep-going", Category: searchCategory, Doc: "continue past a violation"},
 	}
@@ -61,7 +61,7 @@ func Effort() command.Flag {
 
 // Aim returns the flag that says which verdict an effort should favour.
 func Aim() command.Flag {
-	return command.Flag{Name: "aim", Category: searchCategory, Value: "VERDICT", Doc: "let an effort favour the searches for one verdict, as the Want of a test does: holds, violated or no-violation; the first two go on to three times the effort"}
+	return command.Flag{Name: "aim", Category: searchCategory, Value: "VERDICT", Doc: "let an effort favour the searches for one verdict, as the Want of a test does: holds, violated or no-violation; the first two go on to three times the effort. With deep-bugs, all but an effort of 1 goes into sampling, on all cores"}
 }
 
 // aim reads --aim.
@@ -72,12 +72,12 @@ func aim(c *command.Call) explorer.Aim {
 	if !c.IsSet("effort") {
 		c.Check(command.Hintf("add --effort", "--aim %s: only an effort has an aim", c.String("aim")))
 	}
-	for _, a := range []explorer.Aim{explorer.AimAtHolds, explorer.AimAtViolated, explorer.AimAtNoViolation} {
+	for _, a := range []explorer.Aim{explorer.AimAtHolds, explorer.AimAtViolated, explorer.AimAtNoViolation, explorer.AimAtDeepBugs} {
 		if a.String() == c.String("aim") {
 			return a
 		}
 	}
-	c.Failf("--aim %s: it must be holds, violated or no-violation", c.String("aim"))
+	c.Failf("--aim %s: it must be holds, violated, no-violation or deep-bugs", c.String("aim"))
 	return explorer.NoAim
 }
 
@@ -152,7 +152,9 @@ func ReadSearch(c *command.Call, sys *model.System) explorer.Options {
 		c.Failf("--workers %d: --search %s uses one worker", o.Workers, o.Search)
 	case c.IsSet("seed") && !random && o.Effort == 0:
 		c.Check(command.Hintf("add --search random or --effort", "--seed %d: only a random search or an effort has a seed", o.Seed))
-	case c.IsSet("shard") && !random:
+	case c.IsSet("shard") && o.Effort > 0 && o.Aim != explorer.AimAtDeepBugs && !random:
+		c.Check(command.Hintf("add --aim deep-bugs, or omit one of the two", "--effort and --shard: only a search for deep bugs has shards"))
+	case c.IsSet("shard") && o.Effort == 0 && !random:
 		c.Check(command.Hintf("add --search random, or use --machines", "--shard %s: only a random search has shards", c.String("shard")))
 	case random && o.MaxTime == 0 && o.MaxStates == 0:
 		c.Check(command.Hintf("add --max-time D or --max-states N", "--search random: a random search needs a limit"))

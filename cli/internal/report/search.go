@@ -279,6 +279,9 @@ func writeMissing(p *terminal.Page, title string, items []string) {
 
 // Progress describes a running search in one line.
 func Progress(p explorer.Progress) string {
+	if p.Left > 0 { // the rounds have no common count of states or memory
+		return fmt.Sprintf("%s: %s of the effort, %s", p.Elapsed.Round(time.Second), percent(p.EffortSpent), wording.Step(p))
+	}
 	if p.Step != "" {
 		return fmt.Sprintf("%s: %s of the effort, %s, %s, %s", p.Elapsed.Round(time.Second), percent(p.EffortSpent), wording.Step(p), plural(p.States, "state"), wording.Bytes(p.Memory))
 	}

@@ -35,7 +35,7 @@ var _ = func() bool {
 	if testing.Testing() { // another program keeps its flags to itself
 		flag.String(PathFlag, "", "run only this `path` of a service, a cluster or a node, as a failed test prints it")
 		flag.Bool(KeepFlag, false, "write the path of a failure to testdata/caulk, where later runs try it first")
-		flag.Int(EffortFlag, 0, "the `amount` of work for each test of a service, a cluster or a node, in place of its Effort: 1 takes about 30 s")
+		flag.Int(EffortFlag, 0, "the `amount` of work for each test of a service, a cluster or a node, and for each case with AimAtDeepBugs, in place of its Effort: 1 takes about 30 s")
 		flag.Uint64(SeedFlag, 0, "the `seed` of random executions")
 		flag.Bool(DetailsFlag, false, "print the whole verdict of a service that passes, and the calls that it has reached")
 		os.Args = joinFlags(os.Args)

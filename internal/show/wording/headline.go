@@ -81,6 +81,9 @@ func outcome(r *explorer.Report) string {
 	case explorer.Untested:
 		return caveats.Untested(r) + ", in " + states
 	case explorer.Incomplete:
+		if LacksMemory(r) {
+			return "out of memory; " + whyIncomplete(r)
+		}
 		return whyIncomplete(r)
 	}
 	checked := "every property"
@@ -96,11 +99,24 @@ func outcome(r *explorer.Report) string {
 	return checked + ", " + InAll(r.States)
 }
 
+// LacksMemory reports whether more memory could have given another report, which can be nil.
+func LacksMemory(r *explorer.Report) bool {
+	if r == nil || r.Verdict != explorer.Incomplete {
+		return false
+	}
+	isOfMemory := func(b explorer.Bound) bool { return b.Name == explorer.BoundMemory }
+	return slices.ContainsFunc(r.Bounds, isOfMemory) || (r.Effort != nil && r.Effort.LacksMemory)
+}
+
 func whyIncomplete(r *explorer.Report) string {
 	states := plural(r.States, "state")
 	switch {
 	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == explorer.BoundHalt }):
 		return "no violation, but a liveness property is still pending where an agent halts, and the rest of that run is unknown"
+	case r.Effort != nil && r.EndedBy().Name == explorer.BoundEffort && r.Shard.Of > 0:
+		return fmt.Sprintf("no violation in shard %s of an effort of %d, which is no proof", r.Shard, r.Effort.Amount)
+	case r.Effort != nil && r.Effort.Rounds != nil && r.EndedBy().IsEarly():
+		return fmt.Sprintf("no violation in %.0f%% of an effort of %d, which is no proof", 100*r.Effort.Spent, r.Effort.Amount)
 	case r.Effort != nil && r.EndedBy().Name == explorer.BoundEffort:
 		return "no violation with " + effortSpent(r.Effort) + ", which is no proof"
 	case r.Walks != nil:

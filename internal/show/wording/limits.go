@@ -20,7 +20,7 @@ func limits(r *explorer.Report, reader knob.Reader) (lines []string) {
 	}
 	if e := r.Effort; e != nil && r.Verdict == explorer.Incomplete {
 		lines = append(lines, fmt.Sprintf("searched: all paths of up to %s, and a sample of %s to a depth of %s%s",
-			plural(e.CompleteDepth, "move"), plural(e.SampledMoves, "move"), printable.Grouped(int64(e.SampledDepth)), fairRuns(r)))
+			plural(e.CompleteDepth, "move"), plural(e.SampledMoves, "move"), printable.Grouped(int64(e.SampledDepth)), rounds(r)+fairRuns(r)))
 	}
 	return lines
 }
@@ -30,6 +30,10 @@ func limit(r *explorer.Report, b explorer.Bound, reader knob.Reader) string {
 	switch {
 	case b.Name == servicetest.BoundFaults:
 		return fmt.Sprintf("%s was not explored: a service has no such fault.", b.Limit)
+	case b.Name == explorer.BoundShards:
+		return fmt.Sprintf("There is no report of shard %v.", b.Limit)
+	case r.Effort != nil && r.Effort.Rounds != nil && b.IsEarly():
+		return name + " ended the search."
 	case b.Name == explorer.BoundWalks:
 		return printable.Grouped(number(b.Limit)) + " walks in a row found no new state."
 	case b.Cut == 0 && r.Walks != nil:
@@ -92,6 +96,18 @@ func Bytes(n int64) string {
 		return fmt.Sprintf("%d MB", n/1_000_000)
 	}
 	return fmt.Sprintf("%d kB", n/1000)
+}
+
+// rounds returns a clause about those of a search for deep bugs, or "".
+func rounds(r *explorer.Report) string {
+	made := r.Effort.Rounds
+	switch {
+	case made == nil || made.All == 0:
+		return ""
+	case made.Made == made.All:
+		return ", in an effort of 1 and " + plural(made.All, "round")
+	}
+	return fmt.Sprintf(", in an effort of 1 and %s of %s", printable.Grouped(int64(made.Made)), plural(made.All, "round"))
 }
 
 // fairRuns returns a clause about the properties of infinite runs that a sample has not decided, or "".

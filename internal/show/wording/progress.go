@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/sys/pace"
 )
 
 // BrokenTwin returns the clause that announces the violation of a broken twin.
@@ -15,6 +16,8 @@ func BrokenTwin(v *explorer.Violation) string {
 // states.
 func Step(p explorer.Progress) string {
 	switch {
+	case p.Left > 0:
+		return p.Step + ", about " + pace.Words(p.Left) + " left"
 	case !p.IsCheckingLiveness:
 		return p.Step
 	case p.Step == "":

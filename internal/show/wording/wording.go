@@ -144,6 +144,12 @@ func nextStep(r *explorer.Report, reader Reader) string {
 		return "follow the path of the stall"
 	case stepOfTwin(r, reader) != "":
 		return stepOfTwin(r, reader)
+	case r.EndedBy().Name == explorer.BoundShards:
+		return "merge the reports of all shards"
+	case isIncomplete && r.Effort != nil && r.Effort.LacksMemory:
+		return "give the search more memory, or lower the number of agents, requests or faults"
+	case stepToDeepBugs(r, reader) != "":
+		return stepToDeepBugs(r, reader)
 	case remedy(r, reader) != "":
 		return remedy(r, reader)
 	case isIncomplete && r.Endless:

@@ -117,6 +117,9 @@ func Available() int64 {
 	return max(0, availableIn(os.DirFS("/"), int64(released[0].Value.Uint64())))
 }
 
+// OfMachine returns the bytes that this process and its children can have together.
+func OfMachine() int64 { return InUse() + max(0, available()) }
+
 // InUse returns the number of bytes that the Go runtime uses, without released memory.
 func InUse() int64 {
 	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}

@@ -1,0 +1,195 @@
+package rounds
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Plan says which rounds follow the first effort, and who may make them.
+type Plan struct {
+	First, Stride, End int // the numbers First, First+Stride and so on, below End
+
+	Workers      int
+	IsConcurrent bool // the system permits concurrent calls
+	MaxMemory    int64
+	Deadline     time.Time // zero: none
+
+	// Show is called often while the rounds run, from the goroutine of Spend. It gets their work so far,
+	// and an estimate of the time that is left, or 0.
+	Show func(work search.Work, left time.Duration)
+}
+
+// Count returns the number of rounds.
+func (p Plan) Count() int { return max(0, (p.End-p.First+p.Stride-1)/p.Stride) }
+
+// Summary describes the rounds of a plan.
+type Summary struct {
+	Covered
+	Made int // without those that a limit has ended
+
+	// The rounds whose violation and whose stall the answer has, or nil.
+	Found, Stalled *int
+}
+
+// Spend answers a question, and then makes rounds unless that has decided. The summary is nil if it has.
+// The findings of the answer gain only a violation or a stall, so its caveats do not depend on the rounds.
+func Spend(x *effort.Session, q effort.Question, p Plan) (*effort.Answer, *Summary, error) {
+	ctx := x.Ctx
+	if !p.Deadline.IsZero() {
+		timed, cancel := context.WithDeadline(ctx, p.Deadline)
+		defer cancel()
+		ctx = timed
+	}
+	cores.add(1, 0)
+	defer cores.add(-1, 0)
+	s := &spending{maker: maker{x, q}, plan: p, board: &board{next: p.First, stride: p.Stride, end: p.End, stalls: map[string]int{}}}
+	s.helpers = startHelpers(ctx, s.maker, p, s.board)
+	defer s.helpers.stop(nil)
+
+	a, err := x.Answer(q)
+	if err != nil || !isOpen(q, a) {
+		return a, nil, err
+	}
+	debug.FreeOSMemory() // that of the provers
+	s.helpers.isAfterFirst.Store(true)
+	s.began = time.Now()
+	_, s.madeBefore = s.board.progress()
+	s.makeAll(ctx)
+	s.helpers.stop(nil)
+	summary, err := s.conclude(ctx, a)
+	return a, summary, err
+}
+
+// isOpen reports whether a round could add a violation to an answer.
+func isOpen(q effort.Question, a *effort.Answer) bool {
+	d := verdict.Decide(q.System, q.Properties, a.Findings)
+	canFail := func(r verdict.Result) bool { return r.Kind != model.KindSometimes && r.Verdict != verdict.Holds }
+	canPanic := a.Findings.Proof == nil
+	return !d.IsFinal && (canPanic || slices.ContainsFunc(d.Properties, canFail))
+}
+
+// spending is the state of Spend.
+type spending struct {
+	maker
+	plan    Plan
+	board   *board
+	helpers *helpers
+
+	// These are for the time that is left.
+	began      time.Time
+	madeBefore int
+}
+
+// makeAll makes the parent's share of the rounds, until all that are needed are over.
+func (s *spending) makeAll(ctx context.Context) {
+	for ctx.Err() == nil {
+		n, exists, isOver := s.board.takeForParent()
+		switch {
+		case isOver:
+			return
+		case !exists:
+			time.Sleep(poll)
+			s.show()
+			continue
+		}
+		r := s.runAndShow(ctx, n)
+		if r.Cut == search.OutOfMemory && s.helpers.active.Load() > 0 {
+			s.helpers.stop(nil)
+			s.board.giveBack(n)
+		} else if s.board.putOfParent(n, r) {
+			s.helpers.stop(errDiffers)
+		}
+	}
+}
+
+var errExited = errors.New("a handler or a property has ended its goroutine, as t.Fatal does: let it return an error")
+
+// runAndShow makes a round, and shows the progress meanwhile.
+func (s *spending) runAndShow(ctx context.Context, n int) result {
+	done := make(chan result, 1)
+	go func() {
+		r := result{outcome: outcome{IsNotable: true}, err: errExited}
+		defer func() { done <- r }()
+		r = s.run(ctx, job{Number: n})
+	}()
+	for tick := time.Tick(5 * poll); ; s.show() {
+		select {
+		case r := <-done:
+			return r
+		case <-tick:
+		}
+	}
+}
+
+func (s *spending) show() {
+	work, made := s.board.progress()
+	var left time.Duration
+	if timed := made - s.madeBefore; timed > 0 {
+		left = time.Since(s.began) / time.Duration(timed) * time.Duration(s.plan.Count()-made)
+	}
+	if !s.plan.Deadline.IsZero() {
+		left = max(0, min(left, time.Until(s.plan.Deadline)))
+	}
+	s.plan.Show(work, left)
+}
+
+// conclude adds the results of the rounds to the answer. All helpers have ended. The parent repeats what
+// they have found even after the time limit, because a found bug is worth a few seconds.
+func (s *spending) conclude(ctx context.Context, a *effort.Answer) (*Summary, error) {
+	b, unlimited := s.board, context.WithoutCancel(ctx)
+	if n := lowest(b.notable); n < b.end {
+		b.putOfParent(n, s.runAndShow(unlimited, n))
+	}
+	if note := s.helpers.note(); note != "" {
+		a.Notes = append(a.Notes, note)
+	}
+	if r := b.found; r != nil {
+		if r.err != nil {
+			return nil, r.err
+		}
+		found := verdict.Of(r.search, false)
+		a.Findings = a.Findings.With(found)
+		a.Findings.EndedBy, a.LacksMemory = "", false
+		a.Shown, a.FoundBy, a.Remedy, a.Factors = r.search, r.finder, nil, nil
+		return &Summary{Found: &b.end}, nil
+	}
+	a.LacksMemory = a.LacksMemory || b.lacksMemory
+	switch {
+	case b.made == s.plan.Count():
+	case ctx.Err() == nil:
+		a.Findings.EndedBy = search.OutOfMemory
+	case s.Ctx.Err() != nil:
+		a.Findings.EndedBy = search.Interrupt
+	default:
+		a.Findings.EndedBy = search.OutOfTime
+	}
+	summary := &Summary{Covered: b.covered, Made: b.made}
+	maps.DeleteFunc(b.stalls, func(name string, _ int) bool { return a.Findings.Properties[name].HasStall })
+	if len(b.stalls) == 0 {
+		return summary, nil
+	}
+	summary.Stalled = new(slices.Min(slices.Collect(maps.Values(b.stalls)))) //tidy:unordered the minimum does not depend on the order
+	r := s.runAndShow(unlimited, *summary.Stalled)
+	addStalls(a, r)
+	return summary, r.err
+}
+
+// addStalls gives an answer the stalls of a round, for the properties that have none yet.
+func addStalls(a *effort.Answer, r result) {
+	for _, name := range r.Stalls {
+		var stalled verdict.Findings
+		stalled.Properties = map[string]verdict.Property{name: {HasStall: true}}
+		a.Findings = a.Findings.With(stalled)
+		a.Stalls[name] = cmp.Or(a.Stalls[name], r.search)
+	}
+}

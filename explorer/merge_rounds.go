@@ -1,0 +1,121 @@
+package explorer
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"github.com/caulk-go/caulk/internal/printable"
+)
+
+// Each shard of AimAtDeepBugs makes the same first effort. So the report of one machine is that of the
+// shard with the lowest round that has found something, with the counts of all.
+
+// isShardOfEffort reports whether a report can be that of a shard of AimAtDeepBugs. It lacks an Effort if
+// the first search has soon ended.
+func (r *Report) isShardOfEffort() bool {
+	isNumbered := r != nil && r.Shard.Number >= 1 && r.Shard.Number <= r.Shard.Of && r.Seed != nil
+	return isNumbered && r.Search == BFS.String() && r.Walks == nil && (r.Effort == nil || r.Effort.Amount > 0)
+}
+
+// mergeRounds is Merge for such reports.
+func mergeRounds(reports []*Report) (*Report, error) {
+	best := slices.MinFunc(reports, func(a, b *Report) int {
+		return cmp.Or(slices.Compare(a.rankInMerge(), b.rankInMerge()), cmp.Compare(a.Shard.Number, b.Shard.Number))
+	})
+	reports, err := inOrder(reports)
+	if err != nil {
+		return nil, err
+	}
+	all := new(*best)
+	all.Shard, all.Notes, all.Bounds = Shard{}, slices.Clone(best.Notes), slices.Clone(best.Bounds)
+	if best.Effort == nil {
+		all.Seed = nil
+	}
+	if best.rounds() == nil { // one shard has all that the others can have
+		return all, nil
+	}
+	all.Effort = new(*best.Effort)
+	all.Effort.Rounds = new(*best.Effort.Rounds)
+	for _, r := range reports {
+		if r == best {
+			continue
+		}
+		if r.rounds() == nil || r.Effort.Amount != best.Effort.Amount {
+			return nil, fmt.Errorf("shards %s and %s belong to different searches: use the same effort and the same program", best.Shard, r.Shard)
+		}
+		all.addShard(r)
+	}
+	all.addMissing(reports)
+	return all, nil
+}
+
+// rounds returns Effort.Rounds, or nil.
+func (r *Report) rounds() *Rounds {
+	if r.Effort == nil {
+		return nil
+	}
+	return r.Effort.Rounds
+}
+
+// rankInMerge is lowest for the shard whose report says most. A violation always comes first, so none
+// is lost even if a limit has ended the first effort of some shards.
+func (r *Report) rankInMerge() []int {
+	orLast := func(n *int) int {
+		if n == nil {
+			return math.MaxInt
+		}
+		return *n
+	}
+	rounds := r.rounds()
+	switch {
+	case rounds == nil && r.Violation != nil:
+		return []int{0}
+	case rounds != nil && r.Violation != nil:
+		return []int{1, orLast(rounds.Found)}
+	case rounds == nil:
+		return []int{2}
+	}
+	return []int{3, orLast(rounds.Stalled)}
+}
+
+// addShard adds the rounds and the costs of another shard.
+func (r *Report) addShard(shard *Report) {
+	r.Effort.addRounds(*shard.Effort.Rounds, shard.Effort.SampledDepth)
+	r.Workers += shard.Workers
+	r.Seconds, r.PeakMemoryBytes = max(r.Seconds, shard.Seconds), max(r.PeakMemoryBytes, shard.PeakMemoryBytes)
+	if r.Violation != nil {
+		return
+	}
+	r.Effort.LacksMemory = r.Effort.LacksMemory || shard.Effort.LacksMemory
+	if early := shard.EndedBy(); early.IsEarly() && !r.EndedBy().IsEarly() {
+		r.Bounds = append(r.Bounds, early)
+	}
+}
+
+// addMissing names the shards that have no report.
+func (r *Report) addMissing(reports []*Report) {
+	const mostNamed = 8
+	of := reports[0].Shard.Of
+	count := of - len(reports)
+	if count == 0 {
+		return
+	}
+	var names []string
+	for n := 1; len(names) < min(count, mostNamed); n++ {
+		if !slices.ContainsFunc(reports, func(r *Report) bool { return r.Shard.Number == n }) {
+			names = append(names, Shard{n, of}.String())
+		}
+	}
+	if count > len(names) {
+		names = append(names, strconv.Itoa(count-len(names))+" more")
+	}
+	missing := printable.Enumerate(names, "and")
+	if r.Violation != nil {
+		r.Notes = append(r.Notes, "there is no report of shard "+missing+", so an earlier round can have another violation")
+		return
+	}
+	r.Bounds = append(r.Bounds, Bound{Name: BoundShards, Limit: missing})
+}
