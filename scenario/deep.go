@@ -37,7 +37,9 @@ type givenFlags struct{ ofTest, ofCaulk []string }
 
 func flagsGivenTo(o explorer.Options) (given givenFlags) {
 	for _, f := range [][2]string{{testcall.EffortFlag, "--effort"}, {testcall.SeedFlag, "--seed"}} {
-		if value := testcall.Flag(f[0]); o.Aim == explorer.AimAtDeepBugs && isGiven(f[0]) {
+		value := testcall.Flag(f[0])
+		keepsOwnEffort := f[0] == testcall.EffortFlag && value == "0"
+		if o.Aim == explorer.AimAtDeepBugs && isGiven(f[0]) && !keepsOwnEffort {
 			given.ofTest = append(given.ofTest, fmt.Sprintf("-%s=%s", f[0], value))
 			given.ofCaulk = append(given.ofCaulk, f[1], value)
 		}
