@@ -55,6 +55,7 @@ nav:
       - docs/algorithms/observers.md
       - docs/algorithms/refinement.md
       - docs/algorithms/effort.md
+      - docs/algorithms/nightly.md
       - docs/algorithms/proofs.md
       - docs/algorithms/scale.md
       - docs/algorithms/regressions.md

@@ -24,6 +24,9 @@ import (
 // mustFind makes one effort without an aim, and so without the threefold allowance. Package scenario
 // would search a second time after a miss.
 func mustFind(t *testing.T, c scenario.Case) {
+	if *isDeep {
+		c.Options.Aim = explorer.AimAtNoViolation + 1 // AimAtDeepBugs; this module is also built with releases that lack the name
+	}
 	r, err := explorer.Explore(t.Context(), c.System, c.Options)
 	if err != nil {
 		t.Fatal(err)

@@ -2,6 +2,7 @@ package wording
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/show/knob"
@@ -22,12 +23,15 @@ func stepToDeepBugs(r *explorer.Report, reader Reader) string {
 	if e.Aim == explorer.AimAtDeepBugs.String() {
 		return "to search further, use another seed, or " + raiseEffort(amount, reader)
 	}
-	step := fmt.Sprintf("to look for deeper bugs on all cores, use --effort %d --aim deep-bugs", amount)
+	step := fmt.Sprintf("to look for deeper bugs, use --effort %d --aim deep-bugs", amount)
 	if reader.Reader == knob.Test {
-		step = fmt.Sprintf("to look for deeper bugs on all cores, add a nightly case with Effort: %d and Aim: explorer.AimAtDeepBugs", amount)
+		step = fmt.Sprintf("to look for deeper bugs, add a nightly case with Effort: %d and Aim: explorer.AimAtDeepBugs", amount)
 	}
-	if toProof := remedy(r, reader); toProof != "" {
-		return step + ". For a proof: " + toProof
+	switch toProof := remedy(r, reader); {
+	case strings.HasPrefix(toProof, noHope), strings.HasPrefix(toProof, noForecast): // these do not name their purpose
+		return step + "; for a proof, " + toProof
+	case toProof != "":
+		return step + "; " + toProof
 	}
 	return step
 }
