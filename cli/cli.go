@@ -52,7 +52,7 @@ func Main(algorithms []model.Algorithm) int {
 		log("interrupted: the outputs that were not finished are not written")
 		os.Exit(command.StatusEnded)
 	})
-	status := p.Run(children.With(ctx, "the command", os.Args[1:]), os.Args[1:])
+	status := p.Run(children.With(ctx, "the command", children.OfProgram()), os.Args[1:])
 	p.Watchdog.Pause() // for good: the caller can have more to do
 	return status
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/testbinary"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/textfile"
 )
 
 // The systems of packages service and scenario are made by Go tests. This file builds such a test, cases.go starts it,
@@ -32,12 +33,12 @@ func forwardToTests(cmd *command.Command) {
 			return action(c)
 		}
 		switch cmd.Name {
-		case "explore", "list", "replay", "serve":
+		case "explore", "list", "merge", "replay", "serve":
 			return runInTest(c, cmd, pkg, test)
 		case "test":
 			return fmt.Errorf("%s is a Go test already: run it with go test; for tests of single paths of agents, %s", name, mainAdvice(cmd))
 		}
-		return fmt.Errorf("%s is a Go test, on which only explore, list, replay and serve work; for agents, %s", name, mainAdvice(cmd))
+		return fmt.Errorf("%s is a Go test, on which only explore, list, merge, replay and serve work; for agents, %s", name, mainAdvice(cmd))
 	}
 }
 
@@ -61,6 +62,11 @@ func algorithmName(c *command.Call, cmd *command.Command) string {
 	case "explore":
 		saved, _ := explorer.ReadCheckpoint(file)
 		return saved.Setting.Algo
+	case "merge":
+		var shard explorer.Report
+		if text, err := textfile.Read(file, textfile.Report); err == nil && textfile.Unmarshal(text, &shard) == nil {
+			return shard.Algo
+		}
 	case "replay", "serve":
 		if path, _, _ := readPath(c, file); path.Setting != nil {
 			return path.Setting.Algo

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/caulk-go/caulk/explorer/internal/rounds"
 	"github.com/caulk-go/caulk/internal/printable"
 )
 
@@ -17,7 +18,7 @@ import (
 // the first search has soon ended.
 func (r *Report) isShardOfEffort() bool {
 	isNumbered := r != nil && r.Shard.Number >= 1 && r.Shard.Number <= r.Shard.Of && r.Seed != nil
-	return isNumbered && r.Search == BFS.String() && r.Walks == nil && (r.Effort == nil || r.Effort.Amount > 0)
+	return isNumbered && r.Walks == nil && ((r.Effort == nil && r.Search == BFS.String()) || (r.Effort != nil && r.Effort.Amount > 0))
 }
 
 // mergeRounds is Merge for such reports.
@@ -34,22 +35,35 @@ func mergeRounds(reports []*Report) (*Report, error) {
 	if best.Effort == nil {
 		all.Seed = nil
 	}
-	if best.rounds() == nil { // one shard has all that the others can have
+	for _, r := range reports {
+		if !r.agreesWith(best) {
+			return nil, fmt.Errorf("shards %s and %s belong to different searches: use the same effort and the same program", best.Shard, r.Shard)
+		}
+	}
+	if best.rounds() == nil { // the first effort has decided, so one shard has all that the others can have
 		return all, nil
 	}
 	all.Effort = new(*best.Effort)
 	all.Effort.Rounds = new(*best.Effort.Rounds)
 	for _, r := range reports {
-		if r == best {
-			continue
+		if r != best {
+			all.addShard(r)
 		}
-		if r.rounds() == nil || r.Effort.Amount != best.Effort.Amount {
-			return nil, fmt.Errorf("shards %s and %s belong to different searches: use the same effort and the same program", best.Shard, r.Shard)
-		}
-		all.addShard(r)
 	}
 	all.addMissing(reports)
 	return all, nil
+}
+
+// agreesWith reports whether a shard can have made the same first effort as the best one. A limit can have
+// ended it before it has decided.
+func (r *Report) agreesWith(best *Report) bool {
+	switch {
+	case r.Effort != nil && best.Effort != nil && r.Effort.Amount != best.Effort.Amount:
+		return false
+	case best.rounds() != nil:
+		return r.rounds() != nil
+	}
+	return r.EndedBy().IsEarly() || (r.rounds() == nil && r.Verdict == best.Verdict)
 }
 
 // rounds returns Effort.Rounds, or nil.
@@ -69,16 +83,16 @@ func (r *Report) rankInMerge() []int {
 		}
 		return *n
 	}
-	rounds := r.rounds()
+	made := r.rounds()
 	switch {
-	case rounds == nil && r.Violation != nil:
+	case made == nil && r.Violation != nil:
 		return []int{0}
-	case rounds != nil && r.Violation != nil:
-		return []int{1, orLast(rounds.Found)}
-	case rounds == nil:
+	case made != nil && r.Violation != nil:
+		return []int{1, orLast(made.Found)}
+	case made == nil:
 		return []int{2}
 	}
-	return []int{3, orLast(rounds.Stalled)}
+	return []int{3, orLast(made.Stalled)}
 }
 
 // addShard adds the rounds and the costs of another shard.
@@ -87,6 +101,9 @@ func (r *Report) addShard(shard *Report) {
 	r.Workers += shard.Workers
 	r.Seconds, r.PeakMemoryBytes = max(r.Seconds, shard.Seconds), max(r.PeakMemoryBytes, shard.PeakMemoryBytes)
 	if r.Violation != nil {
+		if shard.EndedBy().IsEarly() && !slices.Contains(r.Notes, rounds.NoteOfGap) {
+			r.Notes = append(r.Notes, rounds.NoteOfGap)
+		}
 		return
 	}
 	r.Effort.LacksMemory = r.Effort.LacksMemory || shard.Effort.LacksMemory

@@ -36,6 +36,8 @@ type Rounds struct {
 type deepSearch struct {
 	plan  rounds.Plan
 	shard Shard
+
+	hasAnnounced bool // the violation of a helper
 }
 
 // errServed is the result of a search in a child process. Its caller ends the process.
@@ -123,13 +125,17 @@ func sumOfRuns(a, b map[string]int64) map[string]int64 {
 }
 
 // showRounds is rounds.Plan.Show.
-func (x *spender) showRounds(work search.Work, left time.Duration) {
-	if x.opts.Progress == nil || time.Since(x.reported) < time.Second*9/10 {
+func (x *spender) showRounds(work search.Work, left time.Duration, violated string) {
+	if x.deep.hasAnnounced {
+		violated = ""
+	}
+	if x.opts.Progress == nil || (violated == "" && time.Since(x.reported) < time.Second*9/10) {
 		return
 	}
+	x.deep.hasAnnounced = x.deep.hasAnnounced || violated != ""
 	x.reported = time.Now()
 	w := watch{spender: x, step: "sampling in rounds", spent: func() search.Work { return x.session.Spent() + work }}
-	p := w.progress(search.Progress{})
+	p := w.progress(search.Progress{Violated: violated})
 	p.Left = left
 	x.opts.Progress(p)
 }

@@ -2,13 +2,12 @@ package scenario
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/source"
-	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/sys/children"
 )
 
@@ -20,26 +19,21 @@ func withFlags(o explorer.Options) explorer.Options {
 	if o.Aim != explorer.AimAtDeepBugs {
 		return o
 	}
-	o.Effort = testcall.Effort(o.Effort)
-	if isGiven(testcall.SeedFlag) {
-		o.Seed = testcall.Seed()
+	o.Effort = testflag.Effort(o.Effort)
+	if testflag.IsSet(testflag.SeedFlag) {
+		o.Seed = testflag.Seed()
 	}
 	return o
-}
-
-func isGiven(name string) (isSet bool) {
-	flag.Visit(func(f *flag.Flag) { isSet = isSet || f.Name == name })
-	return isSet
 }
 
 // givenFlags contains the values of withFlags that a case does not have by itself, as the words of two commands.
 type givenFlags struct{ ofTest, ofCaulk []string }
 
 func flagsGivenTo(o explorer.Options) (given givenFlags) {
-	for _, f := range [][2]string{{testcall.EffortFlag, "--effort"}, {testcall.SeedFlag, "--seed"}} {
-		value := testcall.Flag(f[0])
-		keepsOwnEffort := f[0] == testcall.EffortFlag && value == "0"
-		if o.Aim == explorer.AimAtDeepBugs && isGiven(f[0]) && !keepsOwnEffort {
+	for _, f := range [][2]string{{testflag.EffortFlag, "--effort"}, {testflag.SeedFlag, "--seed"}} {
+		value := testflag.Flag(f[0])
+		keepsOwnEffort := f[0] == testflag.EffortFlag && value == "0"
+		if o.Aim == explorer.AimAtDeepBugs && testflag.IsSet(f[0]) && !keepsOwnEffort {
 			given.ofTest = append(given.ofTest, fmt.Sprintf("-%s=%s", f[0], value))
 			given.ofCaulk = append(given.ofCaulk, f[1], value)
 		}

@@ -162,7 +162,7 @@ func prove(ctx context.Context, t *testing.T, c Case, o explorer.Options) (_ *ex
 		Workers: o.Workers, MaxTime: o.MaxTime, MaxMemory: o.MaxMemory, HandlerTime: o.HandlerTime,
 		Symmetry: o.Symmetry, Shift: o.Shift, CheapLabels: true, IfEndless: explorer.TrySetAndStop, Progress: o.Progress,
 	}
-	proof, err := explore(ctx, t, sys, complete)
+	proof, err := explore(ctx, t, Case{System: sys}, complete)
 	switch {
 	case err != nil:
 		return nil, fmt.Sprintf("Want.Proved: the search with %s returned an error: %s", setting, err)

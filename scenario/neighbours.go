@@ -10,7 +10,6 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/show/wording"
-	"github.com/caulk-go/caulk/model"
 )
 
 // Parallel cases share the memory of their process, but a verdict must not depend on that. So a search
@@ -27,11 +26,16 @@ type neighbourhood struct {
 	isExclusive bool // the one that runs must stay alone
 }
 
-// explore is explorer.Explore with a second try.
-func explore(ctx context.Context, t *testing.T, sys model.System, o explorer.Options) (r *explorer.Report, err error) {
+// explore is explorer.Explore with a second try. A case that wants the verdict Incomplete gets none. Nor
+// does a search for deep bugs that has made all its rounds.
+func explore(ctx context.Context, t *testing.T, c Case, o explorer.Options) (r *explorer.Report, err error) {
 	searches.run(ctx, t, func() (lacksMemory bool) {
-		r, err = explorer.Explore(ctx, sys, o)
-		return wording.LacksMemory(r)
+		next, failure := explorer.Explore(ctx, c.System, o)
+		if r == nil || !cutByTime(next) { // a second try that the time has cut says less than the first
+			r, err = next, failure
+		}
+		isEnough := c.Want.Verdict == explorer.Incomplete || (r != nil && o.Aim == explorer.AimAtDeepBugs && !r.EndedBy().IsEarly())
+		return wording.LacksMemory(r) && !isEnough
 	})
 	return r, err
 }

@@ -207,11 +207,11 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration, 
 		options.Progress = leavingTimeToReport(options.Progress, time.Now().Add(left), cancel)
 	}
 	options.CheapLabels = options.CheapLabels || !c.Want.readsLabels()
-	report, err := explore(ctx, t, c.System, options)
+	report, err := explore(ctx, t, c, options)
 	failure := mismatch(c.Want.current(&c.System, report, err), report, err)
 	if failure != "" && canDifferWhenStable(c, report) {
 		options = withStableCounts(options, c.Want)
-		stable, err := explore(ctx, t, c.System, options)
+		stable, err := explore(ctx, t, c, options)
 		if mismatch(c.Want.current(&c.System, stable, err), stable, err) == "" && !losesFinding(c.Want, report, stable) {
 			report, failure = stable, ""
 		}

@@ -14,7 +14,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/outcome"
-	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/setup"
@@ -161,7 +161,7 @@ func TestSamplesJudgeEveryKindOfProperty(t *testing.T) {
 }
 
 func setFlag(t *testing.T, name, value string) {
-	before := testcall.Flag(name)
+	before := testflag.Flag(name)
 	t.Cleanup(func() { flag.Set(name, before) })
 	if err := flag.Set(name, value); err != nil {
 		t.Fatal(err)
@@ -172,8 +172,8 @@ func TestFlagsOfTheEffort(t *testing.T) {
 	longtest.Require(t)
 	test, _ := journal(3)
 	test.Effort = 0
-	setFlag(t, testcall.EffortFlag, "2")
-	setFlag(t, testcall.SeedFlag, "7")
+	setFlag(t, testflag.EffortFlag, "2")
+	setFlag(t, testflag.SeedFlag, "7")
 	if _, text := withLittleWork(t, test); !strings.Contains(text, "an effort of 2,") || !strings.Contains(text, "(-caulk.seed=7)") {
 		t.Error(text)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/internal/harness/source"
-	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/sys/pace"
 	"github.com/caulk-go/caulk/service/internal/history"
@@ -145,7 +145,7 @@ func (test *Test[S]) addDefaults() {
 }
 
 // effort returns the effort of the flag, or else that of the test.
-func (test *Test[S]) effort() int { return testcall.Effort(cmp.Or(test.Effort, test.Options.Effort)) }
+func (test *Test[S]) effort() int { return testflag.Effort(cmp.Or(test.Effort, test.Options.Effort)) }
 
 // showsProcessors reports whether the service sees several processors. Without an effort, its search might no longer end then.
 func (test *Test[S]) showsProcessors() bool { return test.effort() > 0 && bubble.CanSetProcessors() }
@@ -154,8 +154,8 @@ func (test *Test[S]) showsProcessors() bool { return test.effort() > 0 && bubble
 func (test *Test[S]) checkEffort() error {
 	all, demanded := test.faults(), *cmp.Or(test.Complete, &Faults{})
 	switch effort := test.effort(); {
-	case effort < 0 || effort > testcall.MaxEffort:
-		return fmt.Errorf("the effort is %d: Test.Effort and -%s must be between 0 and %d", effort, testcall.EffortFlag, testcall.MaxEffort)
+	case effort < 0 || effort > testflag.MaxEffort:
+		return fmt.Errorf("the effort is %d: Test.Effort and -%s must be between 0 and %d", effort, testflag.EffortFlag, testflag.MaxEffort)
 	case min(demanded.Crashes, demanded.Timeouts, demanded.Cancels) < 0,
 		demanded.Crashes > all.Crashes || demanded.Timeouts > all.Timeouts || demanded.Cancels > all.Cancels:
 		return fmt.Errorf("the service.Test has the Complete %+v: each must be between 0 and that of its Faults, %+v", demanded, all)
@@ -169,7 +169,7 @@ func (test *Test[S]) setEffort(untyped *setup.Test, name string) {
 	untyped.Unit = setup.EffortUnit
 	untyped.Host.ShowsProcessors = test.showsProcessors()
 	untyped.Complete = (*rules.Faults)(test.Complete)
-	untyped.Seed = testcall.Seed()
+	untyped.Seed = testflag.Seed()
 	stderr := untyped.Host.Runtime.Output.Stderr // t.Log would show nothing before the test ends
 	untyped.Large = func() { fmt.Fprintf(stderr, "%s: the complete search is large; %s\n", name, verdict.EffortAdvice) }
 	untyped.SlowStart = 10 * time.Millisecond

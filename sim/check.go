@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/search"
@@ -61,7 +62,7 @@ func Explore(t *testing.T, o Options, setup func(w *World)) (Report, error) {
 	if s.serve() {
 		return Report{}, nil
 	}
-	if testcall.Flag(testcall.PathFlag) != "" {
+	if testflag.Flag(testflag.PathFlag) != "" {
 		if err := s.checker().Check(s.Call); err != nil {
 			t.Error(s.explain(err))
 		}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 )
 
@@ -84,8 +84,8 @@ func (o Options) complete() (Options, error) {
 	}
 	o.Duration, o.Recovery = cmp.Or(o.Duration, 10*time.Second), cmp.Or(o.Recovery, time.Minute)
 	o.Drift = cmp.Or(o.Drift, 0.01)
-	o.Effort = testcall.Effort(cmp.Or(o.Effort, 1))
-	if testcall.Effort(0) != 0 {
+	o.Effort = testflag.Effort(cmp.Or(o.Effort, 1))
+	if testflag.Effort(0) != 0 {
 		o.Executions = 0
 	}
 	switch {
@@ -95,8 +95,8 @@ func (o Options) complete() (Options, error) {
 		return o, fmt.Errorf("the sim.Options have a Drift of %v: it must be between 0 and 0.5", o.Drift)
 	case o.Date.Year() < 1980 || o.Date.Year() > 2150:
 		return o, fmt.Errorf("the sim.Options have a Date in the year %d: it must be between 1980 and 2150", o.Date.Year())
-	case o.Effort < 0 || o.Effort > testcall.MaxEffort:
-		return o, fmt.Errorf("the effort is %d: Options.Effort and -%s must be between 0 and %d", o.Effort, testcall.EffortFlag, testcall.MaxEffort)
+	case o.Effort < 0 || o.Effort > testflag.MaxEffort:
+		return o, fmt.Errorf("the effort is %d: Options.Effort and -%s must be between 0 and %d", o.Effort, testflag.EffortFlag, testflag.MaxEffort)
 	case o.Executions < 0 || o.Lost < 0:
 		return o, fmt.Errorf("the sim.Options have %d Executions and %d Lost: neither may be negative", o.Executions, o.Lost)
 	case o.Lost > 0 && o.Without&Crashes != 0 && o.Without&PowerFailures != 0:

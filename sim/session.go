@@ -16,6 +16,7 @@ import (
 	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/sys/memory"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
@@ -153,7 +154,7 @@ func (s *session) Execute(p plan.Plan, o world.Options) *world.Result {
 func (s *session) settings() *search.Search {
 	o := s.options
 	settings := &search.Search{
-		Test: s, Duration: o.Duration, Faults: o.kinds(), Drift: o.drift(), Skew: o.Skew, Zeros: o.has(Zeros), Lost: o.Lost, Seed: testcall.Seed(),
+		Test: s, Duration: o.Duration, Faults: o.kinds(), Drift: o.drift(), Skew: o.Skew, Zeros: o.has(Zeros), Lost: o.Lost, Seed: testflag.Seed(),
 		Work: int64(o.Effort) * search.WorkPerEffort, Executions: o.Executions, IsIsolated: o.Isolate, LostNames: o.has(LostNames),
 	}
 	if s.announces {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/harness/bubble"
-	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/search"
@@ -15,8 +15,8 @@ import (
 // verdict describes a search without a violation. If that does not pass, the first line says why.
 func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
 	executions := printable.Plural(int64(r.Executions), "execution")
-	if seed := testcall.Seed(); seed != 0 {
-		executions += fmt.Sprintf(" (-%s=%d)", testcall.SeedFlag, seed)
+	if seed := testflag.Seed(); seed != 0 {
+		executions += fmt.Sprintf(" (-%s=%d)", testflag.SeedFlag, seed)
 	}
 	missing := neverHappened(r)
 	switch {
@@ -84,7 +84,7 @@ func nextAfterPass(o Options) string {
 	if o.Executions > 0 {
 		return "next: to try more executions, raise Options.Executions"
 	}
-	return fmt.Sprintf("next: to try more executions, set -%s to more than %d", testcall.EffortFlag, o.Effort)
+	return fmt.Sprintf("next: to try more executions, set -%s to more than %d", testflag.EffortFlag, o.Effort)
 }
 
 // silenceWarning returns a line if the faults of the network have had nothing to disturb.

@@ -11,7 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/direct"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/harness/bubble"
-	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
@@ -31,9 +31,9 @@ type checker struct {
 
 // newChecker returns an error if a test cannot be checked.
 func newChecker(t test) (*checker, error) {
-	effort := cmp.Or(testcall.Effort(t.Effort), 1)
-	if effort < 0 || effort > testcall.MaxEffort {
-		return nil, fmt.Errorf("the effort is %d: use 1 to %d", effort, testcall.MaxEffort)
+	effort := cmp.Or(testflag.Effort(t.Effort), 1)
+	if effort < 0 || effort > testflag.MaxEffort {
+		return nil, fmt.Errorf("the effort is %d: use 1 to %d", effort, testflag.MaxEffort)
 	}
 	c := &checker{effort: float64(effort), progress: func() {}}
 	caller, err := call.New(t.sys, 0)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -84,7 +85,7 @@ func child(t *testing.T, mode string, passes bool, flags ...string) string {
 
 func TestThePrintedCommandRunsTheSequence(t *testing.T) {
 	for mode, want := range map[string]string{"differs": "- 2, + 8", "panics": "panic: in a goroutine"} {
-		flag := regexp.MustCompile(`-` + testcall.PathFlag + `=[\w.-]+`).FindString(child(t, mode, false))
+		flag := regexp.MustCompile(`-` + testflag.PathFlag + `=[\w.-]+`).FindString(child(t, mode, false))
 		wantIn(t, child(t, mode, false, flag), "2. receives 1 from agent 2", want)
 		wantIn(t, child(t, "", true, flag), "to see whether the bug is fixed", "--- SKIP")
 		wantIn(t, child(t, "", false, strings.Replace(flag, ".m", ".mAAAAA", 1)), "no longer has this sequence")

@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/model"
@@ -31,7 +32,7 @@ func (t test) check() {
 	c, err := newChecker(t)
 	switch {
 	case err != nil:
-	case testcall.Flag(testcall.PathFlag) != "":
+	case testflag.Flag(testflag.PathFlag) != "":
 		err = t.checkOne(c)
 	default:
 		err = t.checkAll(c)
@@ -51,7 +52,7 @@ func (t test) checkAll(c *checker) error {
 			fmt.Fprintf(os.Stderr, "%s: %d local transitions compared so far\n", t.Name(), len(c.coverage.compared))
 		}
 	}
-	f, err := c.search(t.Context(), testcall.Seed())
+	f, err := c.search(t.Context(), testflag.Seed())
 	if err != nil {
 		return err
 	}
@@ -94,7 +95,7 @@ func (t test) checkOne(c *checker) error {
 		t.Log(c.coverage.unjudgedLine())
 	}
 	if d == nil {
-		t.Logf("no difference in %d of %d events; to see whether the bug is fixed, run the test without -%s", followed, len(s.steps), testcall.PathFlag)
+		t.Logf("no difference in %d of %d events; to see whether the bug is fixed, run the test without -%s", followed, len(s.steps), testflag.PathFlag)
 		return c.err
 	}
 	p, err := c.replayer.repeat(d.run)
@@ -121,7 +122,7 @@ func (t test) report(f *finding) error {
 	if isDifference {
 		text += "to run only this sequence (add -artifacts for a diagram of the whole run):\n" + f.command
 	}
-	if testcall.Flag(testcall.KeepFlag) == "true" {
+	if testflag.Flag(testflag.KeepFlag) == "true" {
 		text += "\nnothing is kept: the same seed finds this again"
 	}
 	return t.record(o, text, f)

@@ -1,6 +1,7 @@
 package rounds
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"sync"
@@ -19,6 +20,10 @@ type board struct {
 	helped   []int // the rounds that helpers are making
 	returned []int // those that the parent must repeat
 	notable  []int // the returned ones in which a helper has found something
+	cut      []int // those of the parent that a limit has ended
+
+	unfinished map[int]Covered // by a returned round, what a helper has covered before a limit
+	violated   string          // a property that a helper has found violated, or ""
 
 	covered Covered
 	made    int
@@ -26,6 +31,10 @@ type board struct {
 	found   *result        // the lowest notable one that the parent has made, or nil; end is its number
 
 	lacksMemory bool
+}
+
+func newBoard(p Plan) *board {
+	return &board{next: p.First, stride: p.Stride, end: p.End, stalls: map[string]int{}, unfinished: map[int]Covered{}}
 }
 
 // limit returns the number of the first round that may not be needed.
@@ -61,10 +70,13 @@ func (b *board) putOfHelper(n int, o *outcome) {
 	defer b.mu.Unlock()
 	b.helped = without(b.helped, n)
 	switch {
-	case o == nil || o.Cut == search.OutOfMemory:
+	case o == nil:
 		b.returned = append(b.returned, n)
+	case o.Cut != "":
+		b.returned, b.unfinished[n] = append(b.returned, n), o.Covered
 	case o.IsNotable:
 		b.returned, b.notable = append(b.returned, n), append(b.notable, n)
+		b.violated = cmp.Or(b.violated, o.Violated)
 	default:
 		b.count(n, *o)
 	}
@@ -77,6 +89,7 @@ func (b *board) takeForParent() (n int, exists, isOver bool) {
 	defer b.mu.Unlock()
 	if n := lowest(b.returned); n < b.end {
 		b.returned = without(b.returned, n)
+		delete(b.unfinished, n)
 		return n, true, false
 	}
 	n, exists = b.takeNew()
@@ -95,11 +108,19 @@ func (b *board) putOfParent(n int, r result) (differs bool) {
 	b.count(n, r.outcome)
 	b.lacksMemory = b.lacksMemory || r.Cut == search.OutOfMemory
 	if r.Cut != "" {
+		b.cut = append(b.cut, n)
 		return false
 	}
 	differs = slices.Contains(b.notable, n)
 	b.notable = without(b.notable, n)
 	return differs
+}
+
+// isOvertaken reports whether a helper has found something in a lower round that the parent has yet to repeat.
+func (b *board) isOvertaken(n int) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.ContainsFunc(b.notable, func(other int) bool { return other < n && slices.Contains(b.returned, other) })
 }
 
 // giveBack lets the parent make its round again.
@@ -121,11 +142,11 @@ func (b *board) count(n int, o outcome) {
 	}
 }
 
-// progress returns the work so far, and the number of finished rounds.
-func (b *board) progress() (search.Work, int) {
+// progress returns the work so far, the number of finished rounds, and board.violated.
+func (b *board) progress() (work search.Work, made int, violated string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.covered.Work, b.made
+	return b.covered.Work, b.made, b.violated
 }
 
 func lowest(rounds []int) int { return slices.Min(append([]int{math.MaxInt}, rounds...)) }

@@ -34,6 +34,7 @@ type job struct {
 type outcome struct {
 	Covered
 	IsNotable bool     // it has a violation or an error, which only the parent can report
+	Violated  string   // the property, or ""
 	Stalls    []string // the properties with a suspected stall
 	Cut       string   // the limit that has ended it early, or ""
 	Digest    string
@@ -114,6 +115,7 @@ func (r *result) add(s *search.Search, err error) {
 	if err != nil {
 		return
 	}
+	r.Violated = s.Violated()
 	sample := verdict.SampleOf(s)
 	// Direct walks count only their states.
 	r.Covered.add(Covered{Work: s.Work(), Moves: max(sample.Moves, s.States), Deepest: sample.Deepest, Runs: sample.Runs})

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"runtime/debug"
 	"slices"
@@ -25,8 +26,8 @@ type Plan struct {
 	Deadline     time.Time // zero: none
 
 	// Show is called often while the rounds run, from the goroutine of Spend. It gets their work so far,
-	// and an estimate of the time that is left, or 0.
-	Show func(work search.Work, left time.Duration)
+	// an estimate of the time that is left, or 0, and a property that a helper has found violated, or "".
+	Show func(work search.Work, left time.Duration, violated string)
 }
 
 // Count returns the number of rounds.
@@ -52,7 +53,7 @@ func Spend(x *effort.Session, q effort.Question, p Plan) (*effort.Answer, *Summa
 	}
 	cores.add(1, 0)
 	defer cores.add(-1, 0)
-	s := &spending{maker: maker{x, q}, plan: p, board: &board{next: p.First, stride: p.Stride, end: p.End, stalls: map[string]int{}}}
+	s := &spending{maker: maker{x, q}, plan: p, board: newBoard(p)}
 	s.helpers = startHelpers(ctx, s.maker, p, s.board)
 	defer s.helpers.stop(nil)
 
@@ -63,7 +64,7 @@ func Spend(x *effort.Session, q effort.Question, p Plan) (*effort.Answer, *Summa
 	debug.FreeOSMemory() // that of the provers
 	s.helpers.isAfterFirst.Store(true)
 	s.began = time.Now()
-	_, s.madeBefore = s.board.progress()
+	_, s.madeBefore, _ = s.board.progress()
 	s.makeAll(ctx)
 	s.helpers.stop(nil)
 	summary, err := s.conclude(ctx, a)
@@ -103,10 +104,13 @@ func (s *spending) makeAll(ctx context.Context) {
 			continue
 		}
 		r := s.runAndShow(ctx, n)
-		if r.Cut == search.OutOfMemory && s.helpers.active.Load() > 0 {
+		switch {
+		case r.Cut == search.OutOfMemory && s.helpers.active.Load() > 0:
 			s.helpers.stop(nil)
 			s.board.giveBack(n)
-		} else if s.board.putOfParent(n, r) {
+		case r.Cut == search.Interrupt && ctx.Err() == nil: // it was overtaken
+			s.board.giveBack(n)
+		case s.board.putOfParent(n, r):
 			s.helpers.stop(errDiffers)
 		}
 	}
@@ -114,8 +118,11 @@ func (s *spending) makeAll(ctx context.Context) {
 
 var errExited = errors.New("a handler or a property has ended its goroutine, as t.Fatal does: let it return an error")
 
-// runAndShow makes a round, and shows the progress meanwhile.
+// runAndShow makes a round, and shows the progress meanwhile. It ends the round if a lower one must be
+// repeated first.
 func (s *spending) runAndShow(ctx context.Context, n int) result {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	done := make(chan result, 1)
 	go func() {
 		r := result{outcome: outcome{IsNotable: true}, err: errExited}
@@ -127,12 +134,15 @@ func (s *spending) runAndShow(ctx context.Context, n int) result {
 		case r := <-done:
 			return r
 		case <-tick:
+			if s.board.isOvertaken(n) {
+				cancel()
+			}
 		}
 	}
 }
 
 func (s *spending) show() {
-	work, made := s.board.progress()
+	work, made, violated := s.board.progress()
 	var left time.Duration
 	if timed := made - s.madeBefore; timed > 0 {
 		left = time.Since(s.began) / time.Duration(timed) * time.Duration(s.plan.Count()-made)
@@ -140,15 +150,25 @@ func (s *spending) show() {
 	if !s.plan.Deadline.IsZero() {
 		left = max(0, min(left, time.Until(s.plan.Deadline)))
 	}
-	s.plan.Show(work, left)
+	s.plan.Show(work, left, violated)
 }
 
+// NoteOfGap is for a violation that need not be that of the lowest round.
+const NoteOfGap = "a limit has ended some rounds, so an earlier round can have another violation"
+
 // conclude adds the results of the rounds to the answer. All helpers have ended. The parent repeats what
-// they have found even after the time limit, because a found bug is worth a few seconds.
+// they have found even after the time limit, because a bug is worth the time of a round. Only the end of
+// the user's context keeps it from that.
 func (s *spending) conclude(ctx context.Context, a *effort.Answer) (*Summary, error) {
-	b, unlimited := s.board, context.WithoutCancel(ctx)
+	b := s.board
 	if n := lowest(b.notable); n < b.end {
-		b.putOfParent(n, s.runAndShow(unlimited, n))
+		if r := s.runAndShow(s.Ctx, n); r.Cut == "" {
+			b.returned = without(b.returned, n)
+			b.putOfParent(n, r)
+		} else {
+			a.Notes = append(a.Notes, fmt.Sprintf("round %d has found a bug, but the search has ended before its path was repeated: to get it, search shard %d/%d with the same seed",
+				n, n+1, s.plan.End))
+		}
 	}
 	if note := s.helpers.note(); note != "" {
 		a.Notes = append(a.Notes, note)
@@ -156,6 +176,9 @@ func (s *spending) conclude(ctx context.Context, a *effort.Answer) (*Summary, er
 	if r := b.found; r != nil {
 		if r.err != nil {
 			return nil, r.err
+		}
+		if min(lowest(b.cut), lowest(b.returned)) < b.end {
+			a.Notes = append(a.Notes, NoteOfGap)
 		}
 		found := verdict.Of(r.search, false)
 		a.Findings = a.Findings.With(found)
@@ -166,12 +189,15 @@ func (s *spending) conclude(ctx context.Context, a *effort.Answer) (*Summary, er
 	a.LacksMemory = a.LacksMemory || b.lacksMemory
 	switch {
 	case b.made == s.plan.Count():
-	case ctx.Err() == nil:
-		a.Findings.EndedBy = search.OutOfMemory
 	case s.Ctx.Err() != nil:
 		a.Findings.EndedBy = search.Interrupt
-	default:
+	case ctx.Err() != nil:
 		a.Findings.EndedBy = search.OutOfTime
+	default: // the parent has made all that was left, and no other limit ends its rounds
+		a.Findings.EndedBy = search.OutOfMemory
+	}
+	for _, part := range b.unfinished { //tidy:unordered it adds to sums
+		b.covered.add(part)
 	}
 	summary := &Summary{Covered: b.covered, Made: b.made}
 	maps.DeleteFunc(b.stalls, func(name string, _ int) bool { return a.Findings.Properties[name].HasStall })
@@ -179,7 +205,11 @@ func (s *spending) conclude(ctx context.Context, a *effort.Answer) (*Summary, er
 		return summary, nil
 	}
 	summary.Stalled = new(slices.Min(slices.Collect(maps.Values(b.stalls)))) //tidy:unordered the minimum does not depend on the order
-	r := s.runAndShow(unlimited, *summary.Stalled)
+	r := s.runAndShow(s.Ctx, *summary.Stalled)
+	if r.Cut != "" {
+		a.Notes = append(a.Notes, fmt.Sprintf("round %d suspects a stall, but the search has ended before its path was repeated", *summary.Stalled))
+		a.Findings.EndedBy = r.Cut
+	}
 	addStalls(a, r)
 	return summary, r.err
 }

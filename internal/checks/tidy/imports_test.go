@@ -64,6 +64,7 @@ var inward = []string{
 	"internal/harness/bubble",
 	"internal/harness/nocgo",
 	"internal/harness/outcome",
+	"internal/harness/testflag",
 	"internal/harness/testcall",
 	"sequence",
 	"validate",

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/harness/outcome"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
@@ -47,7 +48,7 @@ type Result struct {
 // Failure is a path that violates a property.
 type Failure struct {
 	Property, Reason string
-	Word             string // for PathFlag
+	Word             string // for testflag.PathFlag
 	File             []byte // the content of its path file
 
 	Story     *steps.Story // for the page
@@ -72,7 +73,7 @@ func (c Call) Describe(f *Failure) string {
 		more = ", with all logs and messages"
 	}
 	return fmt.Sprintf("%sto run only this path%s (add -%s to keep it, or -artifacts for a page):\n%s",
-		f.text(cmp.Or(f.Abridged, f.StoryText)), more, KeepFlag, c.Command(f.Word))
+		f.text(cmp.Or(f.Abridged, f.StoryText)), more, testflag.KeepFlag, c.Command(f.Word))
 }
 
 // Check makes the steps of service.Check and sim.Check. It runs the path of PathFlag, if there is one. Otherwise it tries the kept
@@ -87,7 +88,7 @@ func (k Checker[P]) Check(c Call) error {
 
 func (k Checker[P]) check(c Call) error {
 	c.Helper()
-	if Flag(PathFlag) != "" {
+	if testflag.Flag(testflag.PathFlag) != "" {
 		return k.checkPath(c)
 	}
 	if k.Open != nil {
@@ -119,7 +120,7 @@ func (c Call) report(r Result) error {
 	c.Helper()
 	whole := strings.Join(slices.Concat(r.Verdict, r.Details), "\n")
 	text, summary := whole, r.Verdict
-	if len(r.Brief) > 0 && Flag(DetailsFlag) != "true" {
+	if len(r.Brief) > 0 && testflag.Flag(testflag.DetailsFlag) != "true" {
 		text, summary = strings.Join(r.Brief, "\n"), r.Brief
 	}
 	if r.Passes {
@@ -180,7 +181,7 @@ func Warn(t *testing.T, file string, warnings []string) {
 // search, so the test is skipped unless it fails.
 func OwnPath[P any](c Call, parse func(word string) (P, bool)) (path P, isOwn bool, err error) {
 	c.Helper()
-	path, isOwn, err = ParsePath(c, Flag(PathFlag), parse)
+	path, isOwn, err = ParsePath(c, testflag.Flag(testflag.PathFlag), parse)
 	if err != nil {
 		return path, false, err
 	}
@@ -190,7 +191,7 @@ func OwnPath[P any](c Call, parse func(word string) (P, bool)) (path P, isOwn bo
 		}
 	})
 	if !isOwn {
-		c.Logf("not checked: the path of -%s belongs to another test, or to another call of Check", PathFlag)
+		c.Logf("not checked: the path of -%s belongs to another test, or to another call of Check", testflag.PathFlag)
 	}
 	return path, isOwn, nil
 }
@@ -203,7 +204,7 @@ func (k Checker[P]) checkPath(c Call) error {
 		return err
 	}
 	f, err := k.RunPath(path)
-	advice := fmt.Sprintf("to see whether the bug is fixed, run the test without -%s", PathFlag)
+	advice := fmt.Sprintf("to see whether the bug is fixed, run the test without -%s", testflag.PathFlag)
 	switch {
 	case errors.Is(err, k.ErrLeftPath):
 		c.Logf("%v; %s", err, advice)
@@ -232,7 +233,7 @@ func (c Call) outcomeOf(f *Failure) outcome.Outcome {
 // writeFiles writes what the flags of the test binary ask for.
 func (k Checker[P]) writeFiles(c Call, f *Failure) error {
 	c.Helper()
-	if Flag(KeepFlag) == "true" && f.File != nil {
+	if testflag.Flag(testflag.KeepFlag) == "true" && f.File != nil {
 		if err := c.keep(f.File, k.Extension); err != nil {
 			return err
 		}

@@ -13,11 +13,12 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/harness/nocgo"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 )
 
 func TestPathBelongsToOneCall(t *testing.T) {
 	first, second := Next(t), Next(t)
-	_, value, _ := strings.Cut(first.Command("abc"), PathFlag+"=")
+	_, value, _ := strings.Cut(first.Command("abc"), testflag.PathFlag+"=")
 	parse := func(word string) (string, bool) { return word, word != "" }
 	for call, want := range map[Call]bool{first: true, second: false} {
 		if word, isOwn, err := ParsePath(call, value, parse); word != "abc" || isOwn != want || err != nil {
@@ -84,8 +85,8 @@ func TestCommandKeepsBuildFlags(t *testing.T) {
 
 // PowerShell splits each flag of caulk at its dot.
 func TestSplitFlagsAreJoined(t *testing.T) {
-	if Flag(PathFlag) != "" {
-		t.Log(Flag(PathFlag), Flag(KeepFlag), Effort(0), Seed(), Flag(DetailsFlag), flag.Args())
+	if testflag.Flag(testflag.PathFlag) != "" {
+		t.Log(testflag.Flag(testflag.PathFlag), testflag.Flag(testflag.KeepFlag), testflag.Effort(0), testflag.Seed(), testflag.Flag(testflag.DetailsFlag), flag.Args())
 		return
 	}
 	const args = "-caulk .path=2.0.a-1234 -caulk .keep -caulk .effort 3 --caulk.seed=7 -caulk .details -- -caulk .other .keep"

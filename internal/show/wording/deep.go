@@ -21,7 +21,7 @@ func stepToDeepBugs(r *explorer.Report, reader Reader) string {
 	}
 	amount := max(nightlyEffort, FurtherEffort(e))
 	if e.Aim == explorer.AimAtDeepBugs.String() {
-		return "to search further, use another seed, or " + raiseEffort(amount, reader)
+		return fmt.Sprintf("to search further, use another seed, or an effort of %d", amount)
 	}
 	step := fmt.Sprintf("to look for deeper bugs, use --effort %d --aim deep-bugs", amount)
 	if reader.Reader == knob.Test {

@@ -144,8 +144,10 @@ func nextStep(r *explorer.Report, reader Reader) string {
 		return "follow the path of the stall"
 	case stepOfTwin(r, reader) != "":
 		return stepOfTwin(r, reader)
-	case r.EndedBy().Name == explorer.BoundShards:
+	case r.EndedBy().Name == explorer.BoundShards, isIncomplete && r.Effort != nil && r.Shard.Of > 0 && !r.EndedBy().IsEarly():
 		return "merge the reports of all shards"
+	case isIncomplete && r.Effort != nil && r.Effort.Rounds != nil && r.EndedBy().IsEarly() && !r.Effort.LacksMemory:
+		return "let the effort run to its end, or choose a lower one"
 	case isIncomplete && r.Effort != nil && r.Effort.LacksMemory:
 		return "give the search more memory, or lower the number of agents, requests or faults"
 	case stepToDeepBugs(r, reader) != "":

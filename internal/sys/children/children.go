@@ -15,6 +15,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"time"
 )
 
@@ -29,8 +30,14 @@ const (
 	grace = 3 * time.Second
 )
 
-// startFolder is where the program has started. A test can change the working directory.
-var startFolder, _ = os.Getwd()
+// How the program has started. A test can change the working directory, and a program its arguments.
+var (
+	startFolder, _ = os.Getwd()
+	startArgs      = slices.Clone(os.Args)
+)
+
+// OfProgram returns the arguments with which this program has started.
+func OfProgram() []string { return slices.Clone(startArgs[min(1, len(startArgs)):]) }
 
 type command struct {
 	search string
@@ -67,7 +74,8 @@ func Start(ctx context.Context) (*Child, error) {
 		return nil, err
 	}
 	c := &Child{cmd: exec.Command(program, asked.args...)}
-	c.cmd.Args[0], c.cmd.Dir = os.Args[0], startFolder
+	c.cmd.Dir = startFolder
+	copy(c.cmd.Args[:1], startArgs)
 	// With more threads, the collector of each child would take the cores of the others.
 	c.cmd.Env = append(os.Environ(), variable+"="+asked.search, "GOMAXPROCS=1")
 	if c.requests, err = c.cmd.StdinPipe(); err != nil {

@@ -86,7 +86,7 @@ func OfTest(pattern string) []string {
 			overrides = append(overrides, "-"+f.Name+"="+f.DefValue)
 		}
 	})
-	args := os.Args[1:]
+	args := OfProgram()
 	end := max(0, len(args)-flag.NArg())
 	if end > 0 && args[end-1] == "--" {
 		end--

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
 	"github.com/caulk-go/caulk/service/internal/testonly/counter"
@@ -88,7 +88,7 @@ func TestOneNextStep(t *testing.T) {
 		want            string
 	}{
 		{explorer.BoundEffort, 2, 1, "-caulk.effort=20"},
-		{explorer.BoundEffort, testcall.MaxEffort, 1, "-caulk.seed=1"},
+		{explorer.BoundEffort, testflag.MaxEffort, 1, "-caulk.seed=1"},
 		{explorer.BoundTime, 0, 2, EffortAdvice},
 		{explorer.BoundTime, 1, 2, "go test -timeout"},
 		{explorer.BoundStates, 1, 2, "allow fewer faults in Test.Faults"},

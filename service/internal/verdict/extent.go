@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/rules"
@@ -69,7 +69,7 @@ func beyondBounds(r *Verdict) []string {
 func (r *Verdict) samplesText() string {
 	text := printable.Plural(int64(r.Samples.Executions), "random execution")
 	if r.Env.Seed != 0 {
-		text += fmt.Sprintf(" (-%s=%d)", testcall.SeedFlag, r.Env.Seed)
+		text += fmt.Sprintf(" (-%s=%d)", testflag.SeedFlag, r.Env.Seed)
 	}
 	return text
 }
@@ -173,10 +173,10 @@ func nextStep(t *setup.Test, r *Verdict) []string {
 	switch {
 	case report.Complete:
 		return nil
-	case isSampled(report) && t.Effort >= testcall.MaxEffort:
-		step = fmt.Sprintf("to try other executions, run the test with -%s=%d", testcall.SeedFlag, r.Env.Seed+1)
+	case isSampled(report) && t.Effort >= testflag.MaxEffort:
+		step = fmt.Sprintf("to try other executions, run the test with -%s=%d", testflag.SeedFlag, r.Env.Seed+1)
 	case isSampled(report):
-		step = fmt.Sprintf("to try more executions, run the test with -%s=%d", testcall.EffortFlag, min(10*t.Effort, testcall.MaxEffort))
+		step = fmt.Sprintf("to try more executions, run the test with -%s=%d", testflag.EffortFlag, min(10*t.Effort, testflag.MaxEffort))
 	case t.Effort == 0:
 		step = EffortAdvice
 	case len(report.Bounds) > 0 && report.Bounds[0].Name == explorer.BoundTime:

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/process"
@@ -88,7 +88,7 @@ func (r *Verdict) Brief(uncalled []string) []string {
 		}
 	}
 	caveats := remarks{{len(inexact) > 0, fmt.Sprintf("behaviour of the real %s that is not faked (-%s lists it)",
-		printable.Enumerate(inexact, "and"), testcall.DetailsFlag)}}
+		printable.Enumerate(inexact, "and"), testflag.DetailsFlag)}}
 	return slices.Concat([]string{r.Headline()}, extent(t, r), limits(t, r), caveats.lines(notChecked),
 		warnings(t, r), UncalledWarnings(uncalled), nextStep(t, r))
 }
