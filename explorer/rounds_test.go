@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -191,13 +192,12 @@ func throughJSON(t *testing.T, r *explorer.Report) *explorer.Report {
 }
 
 func TestMergedShardsGiveTheReportOfOneMachine(t *testing.T) {
-	for _, l := range []lottery{{}, {IsLive: true}} {
-		want := l.alone(t)
+	forEachLottery(t, func(t *testing.T, l lottery, want *explorer.Report, _ int) {
 		s := l.shards(t, 3)
 		wantSameReport(t, "three shards", want, merged(t, s...))
 		wantSameReport(t, "another order", want, merged(t, s[2], s[0], s[1]))
 		wantSameReport(t, "shards from JSON", throughJSON(t, want), merged(t, throughJSON(t, s[0]), throughJSON(t, s[1]), throughJSON(t, s[2])))
-	}
+	})
 }
 
 func TestMergeNamesAMissingShardOfAnEffort(t *testing.T) {
@@ -205,6 +205,13 @@ func TestMergeNamesAMissingShardOfAnEffort(t *testing.T) {
 	r := merged(t, s[0], s[2])
 	if b := r.EndedBy(); b.Name != explorer.BoundShards || b.Limit != "2/3" || r.Effort.Rounds.Made != allRounds*2/3 {
 		t.Errorf("without a violation, the bound is %+v, and the rounds are %+v", b, r.Effort.Rounds)
+	}
+
+	l, whole := wonLate(t, false)
+	missing := (*whole.Effort.Rounds.Found + 1) % 3
+	r = merged(t, slices.Delete(l.shards(t, 3), missing, missing+1)...)
+	if r.Violation == nil || !strings.Contains(strings.Join(r.Notes, "\n"), fmt.Sprintf("no report of shard %d/3", missing+1)) {
+		t.Errorf("with a violation, the verdict is %s, and the notes are %q", r.Verdict, r.Notes)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/sys/children"
 	"github.com/caulk-go/caulk/model"
@@ -22,8 +22,8 @@ func giveFlags(t *testing.T, args ...string) {
 	own := flag.CommandLine
 	t.Cleanup(func() { flag.CommandLine = own })
 	flag.CommandLine = flag.NewFlagSet("test", flag.ContinueOnError)
-	flag.Int(testcall.EffortFlag, 0, "")
-	flag.Uint64(testcall.SeedFlag, 0, "")
+	flag.Int(testflag.EffortFlag, 0, "")
+	flag.Uint64(testflag.SeedFlag, 0, "")
 	own.VisitAll(func(f *flag.Flag) {
 		if flag.Lookup(f.Name) == nil {
 			flag.Var(f.Value, f.Name, f.Usage)

@@ -55,7 +55,7 @@ func (d drawnRounds) ofHelper(r *rand.Rand, n int) *outcome {
 // play lets the parent and some helpers take and finish rounds in a random order, until the search is over.
 func (d drawnRounds) play(t *testing.T, r *rand.Rand) *board {
 	const parent, idle = 0, -1
-	b := &board{next: d.First, stride: d.Stride, end: d.End, stalls: map[string]int{}}
+	b := newBoard(d.Plan)
 	making := slices.Repeat([]int{idle}, 1+r.IntN(5))
 	isClaimed := map[int]bool{} // a helper has called the round notable
 	for range 100_000 {

@@ -15,7 +15,7 @@ func sampleEndedBy(bound string, e explorer.Effort) *explorer.Report {
 }
 
 func TestStepToDeepBugs(t *testing.T) {
-	const onAllCores = "to look for deeper bugs on all cores, "
+	const deeper = "to look for deeper bugs, "
 	whole := func(e explorer.Effort) *explorer.Report { return sampleEndedBy(explorer.BoundEffort, e) }
 	quick := explorer.Effort{Amount: 1}
 	deep := explorer.Effort{Amount: 16, Aim: explorer.AimAtDeepBugs.String()}
@@ -28,14 +28,14 @@ func TestStepToDeepBugs(t *testing.T) {
 		reader Reader
 		want   string
 	}{
-		{"a command", whole(quick), Reader{}, onAllCores + "use --effort 16 --aim deep-bugs"},
-		{"a large effort", whole(explorer.Effort{Amount: 8}), Reader{}, onAllCores + "use --effort 32 --aim deep-bugs"},
-		{"a test", whole(quick), inTest, onAllCores + "add a nightly case with Effort: 16 and Aim: explorer.AimAtDeepBugs"},
-		{"a deep command", whole(deep), Reader{}, "to search further, use another seed, or try --effort 64"},
-		{"a deep test", whole(deep), inTest, "to search further, use another seed, or raise Options.Effort to 64"},
+		{"a command", whole(quick), Reader{}, deeper + "use --effort 16 --aim deep-bugs"},
+		{"a large effort", whole(explorer.Effort{Amount: 8}), Reader{}, deeper + "use --effort 32 --aim deep-bugs"},
+		{"a test", whole(quick), inTest, deeper + "add a nightly case with Effort: 16 and Aim: explorer.AimAtDeepBugs"},
+		{"a deep command", whole(deep), Reader{}, "to search further, use another seed, or an effort of 64"},
+		{"a deep test", whole(deep), inTest, "to search further, use another seed, or an effort of 64"},
 		{
 			"a remedy", whole(explorer.Effort{Amount: 1, Remedy: &explorer.Remedy{Lower: "agents"}}), Reader{},
-			onAllCores + "use --effort 16 --aim deep-bugs. For a proof: " + noForecast + "lower agents",
+			deeper + "use --effort 16 --aim deep-bugs; for a proof, " + noForecast + "lower agents",
 		},
 		{"a proof is wanted", whole(explorer.Effort{Amount: 1, Aim: explorer.AimAtHolds.String()}), Reader{}, ""},
 		{"an early end", sampleEndedBy(explorer.BoundTime, quick), Reader{}, ""},

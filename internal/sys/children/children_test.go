@@ -119,15 +119,15 @@ func TestOfTest(t *testing.T) {
 		}
 		return flags
 	}
-	ownArgs, ownFlags := os.Args, flag.CommandLine
-	defer func() { os.Args, flag.CommandLine = ownArgs, ownFlags }()
+	ownArgs, ownFlags := startArgs, flag.CommandLine
+	defer func() { startArgs, flag.CommandLine = ownArgs, ownFlags }()
 	given := []string{
 		"-own", "mine", "-test.short", "-test.skip=Slow", "-test.run=All", "-test.count=5",
 		"-test.coverprofile=cover", "-test.cpuprofile", "cpu", "-test.testlogfile=log",
 	}
 	for _, rest := range [][]string{nil, {"word"}, {"--", "-word"}} {
-		os.Args = slices.Concat([]string{"test"}, given, rest)
-		flag.CommandLine = parse(os.Args[1:])
+		startArgs = slices.Concat([]string{"test"}, given, rest)
+		flag.CommandLine = parse(startArgs[1:])
 		child := parse(OfTest("^One$"))
 		want := map[string]string{"own": "mine", "test.short": "true", "test.skip": "Slow", "test.run": "^One$", "test.count": "1"}
 		child.VisitAll(func(f *flag.Flag) {
