@@ -134,7 +134,7 @@ func wantSameReport(t *testing.T, what string, want, got *explorer.Report) {
 
 // waitUntil can be called from any goroutine. Its time limit only keeps a broken test from hanging.
 func waitUntil(t *testing.T, what string, isTrue func() bool) {
-	for began := time.Now(); !isTrue(); time.Sleep(time.Millisecond) {
+	for began, tick := time.Now(), time.Tick(time.Millisecond); !isTrue(); <-tick {
 		if time.Since(began) > 30*time.Second {
 			t.Errorf("the test has waited in vain until %s", what)
 			return
@@ -272,7 +272,7 @@ func TestRoundsThatEndEarlyReportWhatTheyHaveCovered(t *testing.T) {
 				case round > made:
 					t.Errorf("%s: round %d begins", bound, round)
 				case round == made && bound == explorer.BoundTime:
-					time.Sleep(2 * o.MaxTime)
+					<-time.After(2 * o.MaxTime)
 				case round == made:
 					interrupt()
 				}
@@ -300,7 +300,7 @@ func TestProgressOfRoundsHasTheTimeThatIsLeft(t *testing.T) {
 				shown = append(shown, p)
 			}
 		}
-		inRounds(t.Context(), t, l.system(), o, func(int) { time.Sleep(time.Second) })
+		inRounds(t.Context(), t, l.system(), o, func(int) { <-time.After(time.Second) })
 		if len(shown) < 2 {
 			t.Fatalf("the progress with a time is %+v", shown)
 		}

@@ -114,8 +114,8 @@ func TestRunStartsAChild(t *testing.T) {
 			_ = os.WriteFile(sign, nil, 0o600) // the parent fails without it
 			return
 		}
-		for began := time.Now(); !hasSign() && time.Since(began) < 30*time.Second; {
-			time.Sleep(pollTime)
+		for began, tick := time.Now(), time.Tick(pollTime); !hasSign() && time.Since(began) < 30*time.Second; {
+			<-tick // only a file can tell of the other process
 		}
 	}
 	Run(t, []Case{{

@@ -12,7 +12,7 @@ import (
 // searchFor returns a search that takes some time, and has enough memory.
 func searchFor(d time.Duration) func() bool {
 	return func() bool {
-		time.Sleep(d)
+		<-time.After(d)
 		return false
 	}
 }
@@ -26,14 +26,14 @@ func TestASearchThatLacksMemoryBesideAnotherRunsAgainAlone(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var n neighbourhood
 			time.AfterFunc(neighbour.begins, func() { n.run(t.Context(), t, searchFor(neighbour.takes)) })
-			time.Sleep(time.Second)
+			<-time.After(time.Second)
 			calls := 0
 			n.run(t.Context(), t, func() bool {
 				calls++
 				if calls == 2 {
 					go n.run(t.Context(), t, searchFor(0)) // a latecomer must wait
 				}
-				time.Sleep(2 * time.Second)
+				<-time.After(2 * time.Second)
 				n.mu.Lock()
 				defer n.mu.Unlock()
 				if calls == 2 && (n.running != 1 || n.begun != 3) {
@@ -41,7 +41,7 @@ func TestASearchThatLacksMemoryBesideAnotherRunsAgainAlone(t *testing.T) {
 				}
 				return true
 			})
-			time.Sleep(time.Minute)
+			<-time.After(time.Minute)
 			if calls != 2 || !n.enter(true) {
 				t.Errorf("%s: there were %d tries, and %d searches still run", name, calls, n.running)
 			}
