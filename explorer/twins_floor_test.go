@@ -186,20 +186,3 @@ func TestAFloorThatIsHarderThanTheWholeCostsNoProof(t *testing.T) {
 		t.Errorf("after %v efforts, the fixed twin is %s", r.Fixed.Effort.Spent, r.Fixed.Verdict)
 	}
 }
-
-// One timeout starts a count without an end, and the bug needs none.
-func TestAFixIsProvedWithoutTimeoutsIfItsBugNeedsNone(t *testing.T) {
-	twin := func(isBroken bool) explorer.Twin {
-		twin := twoSizes(t, isBroken, func(int, int) int { return 5 }, func(int) bool { return false })
-		twin.Algorithm = nil
-		twin.System.Agents[1] = model.Of(scripted[int, int]{actions: []model.Action[int, int]{
-			{Name: "wake", Kind: model.Timer, Do: func(n int) (int, []model.Message[int], bool) { return 1, nil, n == 0 }},
-			{Name: "run", Do: func(n int) (int, []model.Message[int], bool) { return n + 1, nil, n > 0 }},
-		}})
-		return twin
-	}
-	r := proveTwins(t, twin(true), twin(false))
-	if r.Proof == nil || !maps.Equal(r.Proof.Lowered, map[string]int{"max-timeouts": 0}) {
-		t.Errorf("the proof is %+v", r.Proof)
-	}
-}

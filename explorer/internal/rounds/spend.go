@@ -170,6 +170,7 @@ func (s *spending) conclude(ctx context.Context, a *effort.Answer) (*Summary, er
 				n, n+1, s.plan.End))
 		}
 	}
+	stalled := s.repeatStall(a)
 	if note := s.helpers.note(); note != "" {
 		a.Notes = append(a.Notes, note)
 	}
@@ -199,19 +200,28 @@ func (s *spending) conclude(ctx context.Context, a *effort.Answer) (*Summary, er
 	for _, part := range b.unfinished { //tidy:unordered it adds to sums
 		b.covered.add(part)
 	}
-	summary := &Summary{Covered: b.covered, Made: b.made}
+	return &Summary{Covered: b.covered, Made: b.made, Stalled: stalled}, nil
+}
+
+// repeatStall gives an answer the stalls of the lowest round that has a new one, and returns its number, or
+// nil. A limit can have ended that round the first time, so it can also find a violation now.
+func (s *spending) repeatStall(a *effort.Answer) *int {
+	b := s.board
 	maps.DeleteFunc(b.stalls, func(name string, _ int) bool { return a.Findings.Properties[name].HasStall })
-	if len(b.stalls) == 0 {
-		return summary, nil
+	if len(b.stalls) == 0 || b.found != nil {
+		return nil
 	}
-	summary.Stalled = new(slices.Min(slices.Collect(maps.Values(b.stalls)))) //tidy:unordered the minimum does not depend on the order
-	r := s.runAndShow(s.Ctx, *summary.Stalled)
-	if r.Cut != "" {
-		a.Notes = append(a.Notes, fmt.Sprintf("round %d suspects a stall, but the search has ended before its path was repeated", *summary.Stalled))
+	n := slices.Min(slices.Collect(maps.Values(b.stalls))) //tidy:unordered the minimum does not depend on the order
+	switch r := s.runAndShow(s.Ctx, n); {
+	case r.IsNotable:
+		b.putOfParent(n, r)
+	case r.Cut != "":
+		a.Notes = append(a.Notes, fmt.Sprintf("round %d suspects a stall, but the search has ended before its path was repeated", n))
 		a.Findings.EndedBy = r.Cut
+	default:
+		addStalls(a, r)
 	}
-	addStalls(a, r)
-	return summary, r.err
+	return &n
 }
 
 // addStalls gives an answer the stalls of a round, for the properties that have none yet.

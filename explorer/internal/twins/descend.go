@@ -73,12 +73,6 @@ func (d *descent) shrinkOn(axis smaller.Axis) error {
 
 // lower returns a failure with a lower value on an axis, without a search.
 func (d *descent) lower(from failure, axis smaller.Axis) (_ failure, isLower bool, err error) {
-	// A ladder keeps one timeout, because most systems do nothing without any. But this one can fail.
-	if none := from.lowered.With(axis.Name, 0); none.HasNoTimeouts() && !from.lowered.HasNoTimeouts() {
-		if next, fails, err := d.replay(d.turn, none, from.script); fails || err != nil {
-			return next, fails, err
-		}
-	}
 	if moves := from.script.Len(); axis.In(from.lowered) > moves+1 { // the path cannot spend more of a budget, and hardly needs more of anything else
 		for value := axis.Least; value <= moves; value++ {
 			next, fails, err := d.replay(d.turn, from.lowered.With(axis.Name, value), from.script)

@@ -168,8 +168,6 @@ func (c *check) prove(e *effort.Effort, t *effort.Turn) error {
 		starts := []smaller.Start{{Setting: c.floor.lowered, Rank: 1, FaultsFirst: true}}
 		switch {
 		case c.fallback == nil || c.hasBestProof(e):
-		case !c.hasProof(e) && c.fallback.lowered.HasNoTimeouts(): // this budget adds no states, so the floor cannot be easier
-			starts = []smaller.Start{{Setting: c.fallback.lowered, Rank: 1}, {Setting: c.floor.lowered, Rank: effort.PilotRank}}
 		case !c.hasProof(e): // any proof is better than none, so the cheaper one goes first
 			starts = append(starts, smaller.Start{Setting: c.fallback.lowered, Rank: 1})
 		default:

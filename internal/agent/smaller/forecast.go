@@ -106,7 +106,7 @@ func steps(from, to int) float64 {
 func (a axis) distance(from, to int) float64 {
 	offset := 0
 	if len(a.values) > 0 {
-		offset = max(0, 1-min(from, a.values[0])) // twins can begin below the first value
+		offset = max(0, 1-a.values[0])
 	}
 	return math.Log1p(steps(from, to) / float64(from+offset))
 }

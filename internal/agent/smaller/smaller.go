@@ -209,9 +209,6 @@ func (s Setting) LowersTimeouts() bool {
 	return isLowered
 }
 
-// HasNoTimeouts reports whether a setting lowers that budget to 0.
-func (s Setting) HasNoTimeouts() bool { return s.LowersTimeouts() && s[timeoutsName] == 0 }
-
 // LowersAgents reports whether a setting has fewer agents, or starts fewer.
 func (s Setting) LowersAgents() bool {
 	_, hasFewer := s[agents]
