@@ -45,7 +45,6 @@ const (
 	CaveatHalt           CaveatKind = "halt"            // an agent halts, and nothing was explored from there
 	CaveatPlainGo        CaveatKind = "plain-go"        // runs as plain Go differ from those of the search, whose handlers get copies
 	CaveatOtherVersion   CaveatKind = "other-version"   // in a rolling upgrade, the versions disagree about a stand-in's message, or heartbeats
-	CaveatLateEnd        CaveatKind = "late-end"        // the system can see that real nodes learn of a broken connection at different times
 
 	// About a sample.
 	CaveatIdleMessages     CaveatKind = "idle-messages"     // no message has changed anything

@@ -155,7 +155,8 @@ func (k *kinds) possible() (pairs []KindPair) {
 				continue
 			}
 			for _, m := range agent.Messages {
-				if !k.sys.IsSignal(m) || k.messages[m] == connection.Notice.Kind() {
+				isNotice := k.messages[m] == connection.Notice.Kind() && model.Notice.Concerns(k.sys.Model, model.ID(a+1))
+				if !k.sys.IsSignal(m) || isNotice {
 					messages[k.messages[m]] = true
 				}
 			}

@@ -26,7 +26,7 @@ func heartbeats(network model.Network, most int) model.System {
 	)
 	sys.Network, sys.TimersLast, sys.Crash = network, true, []model.ID{2}
 	if network == model.TCP {
-		sys.Budgets = map[model.Budget]int{model.Disconnects: 0}
+		sys.Budgets, sys.MaxBehind = map[model.Budget]int{model.Disconnects: 0}, new(0) // no reconnect follows the crash
 	}
 	sys.Properties = []model.Property{model.Eventually("heard", func(v model.View) bool { return model.StateOf[int](v, 2) == 1 })}
 	return sys

@@ -93,14 +93,15 @@ func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) 
 
 func exploreIn(ctx context.Context, sys model.System, o Options, mode mode) (*Report, error) {
 	o = withImplied(&sys, o.withDefaults())
+	sys = withStableLimit(sys, o)
 	if o.Effort != 0 {
-		x, err := newSpender(ctx, &sys, o, effort.Unit)
-		if err != nil {
-			return nil, err
-		}
-		return x.spend(mode)
+		return spendEffort(ctx, sys, o, mode)
 	}
-	s, err := prepare(ctx, &sys, o)
+	resumed, isAtOnce, err := withLimitOfCheckpoint(sys, o)
+	if err != nil {
+		return nil, err
+	}
+	s, err := prepare(ctx, &resumed, o)
 	if err != nil {
 		return nil, err
 	}
@@ -109,14 +110,30 @@ func exploreIn(ctx context.Context, sys model.System, o Options, mode mode) (*Re
 		if o.MaxTime > 0 {
 			o.MaxTime = max(1, o.MaxTime-s.Elapsed())
 		}
-		s, _ = prepare(ctx, &sys, o) // it has succeeded before
+		s, _ = prepare(ctx, &resumed, o) // it has succeeded before
 		s.Shift.KeepsOrder = true
 		r, err = explore(s, o, mode)
 	}
-	if !errors.Is(err, bfs.ErrOutdated) {
+	if errors.Is(err, bfs.ErrOutdated) {
+		return exploreAgain(ctx, sys, o, mode)
+	}
+	if r != nil && isAtOnce {
+		r.Notes = append(r.Notes, resumedAtOnce)
+	}
+	return r, err
+}
+
+// spendEffort is exploreIn with Options.Effort.
+func spendEffort(ctx context.Context, sys model.System, o Options, mode mode) (*Report, error) {
+	x, err := newSpender(ctx, &sys, o, effort.Unit)
+	if err != nil {
+		return nil, err
+	}
+	r, err := x.spend(mode)
+	if err != nil || !deservesLowerLimit(&sys, o, r) {
 		return r, err
 	}
-	return exploreAgain(ctx, sys, o, mode)
+	return proveAtOnce(ctx, sys, withoutTime(o, x.started), mode, r)
 }
 
 // exploreAgain searches from the start, in place of a checkpoint whose states cannot be used. The

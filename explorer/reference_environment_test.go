@@ -13,10 +13,9 @@ import (
 func (w world) movesAndPostponed(s *model.System) (moves, postponed []moved) {
 	all := slices.Concat(w.agentMoves(s), w.cutMoves(s), w.ticks(s))
 	arrives := func(m moved) bool {
-		return m.about != nil && !m.Move.Kind.Fault() && m.Move.Kind != model.Notice && m.next.key(s) != w.key(s)
+		return (m.Move.Kind == model.Deliver || m.Move.Kind == model.Miss) && m.next.key(s) != w.key(s)
 	}
-	willArrive := func(m model.Message[any]) bool { return w.isHeld(m) && !s.Node(m.To).CanRefuse() }
-	mustWait := s.TimersLast && (slices.ContainsFunc(all, arrives) || slices.ContainsFunc(w.inFlight, willArrive))
+	mustWait := s.TimersLast && (slices.ContainsFunc(all, arrives) || w.holdsTimers(s))
 	if !mustWait {
 		return all, nil
 	}
@@ -38,7 +37,11 @@ func (w world) cutMoves(s *model.System) (all []moved) {
 		next.cuts, next.left = map[int]bool{}, maps.Clone(w.left)
 		maps.Copy(next.cuts, w.cuts)
 		delete(next.cuts, i)
-		next.breakAll(s, c.From, c.To)
+		for _, a := range c.From {
+			for _, b := range c.To {
+				next.breakPair(s, a, b, cause{})
+			}
+		}
 		if !w.cuts[i] {
 			kind, next.cuts[i] = model.Partition, true
 			next.left[model.Partitions]--
@@ -66,10 +69,21 @@ func (w world) isCut(s *model.System, m model.Message[any]) bool {
 	return false
 }
 
+// loseOnCuts spares the messages of broken connections, which come first.
 func (w *world) loseOnCuts(s *model.System) {
-	if len(w.cuts) > 0 && (s.Network == model.Bag || s.Network == model.TCP) {
-		w.inFlight = slices.DeleteFunc(slices.Clone(w.inFlight), func(m model.Message[any]) bool { return w.isCut(s, m) })
+	if len(w.cuts) == 0 || s.Network != model.Bag && s.Network != model.TCP {
+		return
 	}
+	spared := map[pairEnd]int{}
+	for e, counts := range w.broken {
+		for _, count := range counts {
+			spared[e] += count
+		}
+	}
+	w.inFlight = slices.DeleteFunc(slices.Clone(w.inFlight), func(m model.Message[any]) bool {
+		spared[pairEnd{m.To, m.From}]--
+		return w.isCut(s, m) && spared[pairEnd{m.To, m.From}] < 0
+	})
 }
 
 func (v view) ActiveCuts() (cuts []model.Cut) {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -82,8 +83,11 @@ func classesOfMove(s *model.System, m moved) (classes []string) {
 	if m.Move.Kind == model.Recover {
 		return []string{fmt.Sprint("recovery ", m.id)}
 	}
-	if m.Move.Kind == model.Notice {
+	if m.Move.Kind == model.Notice || m.Move.Body == any(connection.Leave) {
 		return []string{fmt.Sprint("notice ", m.id, m.Move.From)}
+	}
+	if m.Move.Kind == model.Reconnect { // it only loses messages
+		return nil
 	}
 	seen := m.Move
 	seen.Choice = ""

@@ -20,9 +20,9 @@ type world struct {
 	memory   any // the observer's
 	moves    int // from the nearest start
 
-	cuts      map[int]bool         // the active ones, by their index in AllCuts
-	deadlines map[[2]int]int       // by agent and running countdown: the ticks until its nominal end, negative after that
-	untold    map[[2]model.ID]bool // by agent and peer
+	cuts      map[int]bool      // the active ones, by their index in AllCuts
+	deadlines map[[2]int]int    // by agent and running countdown: the ticks until its nominal end, negative after that
+	broken    map[pairEnd][]int // for each broken connection that an end has not left, how many messages it has for that end
 
 	known *string // its key, once that is computed
 }
@@ -76,7 +76,7 @@ func start(s *model.System, starts map[model.ID]string) world {
 }
 
 func (w *world) observe(s *model.System, e model.Event) {
-	if s.Observer != nil && s.Observer.Sees(e.Agent) {
+	if s.Observer != nil && s.Observer.Sees(e.Agent) && e.Move.Kind != model.Reconnect {
 		w.memory = s.Observer.See(private(w.memory), private(e))
 	}
 }
@@ -115,7 +115,7 @@ func (w world) messageMoves(s *model.System, kind model.MoveKind, to model.ID) [
 		if s.Network >= model.Fifo {
 			about = encode(m.From) // the first of its queue alone
 		}
-		if m.To != to || w.isCut(s, m) || w.isHeld(m) || !tried.add(about) {
+		if m.To != to || w.isBlocked(s, kind, m) || !tried.add(about) {
 			continue
 		}
 		rest := w.inFlight
@@ -160,11 +160,12 @@ func (w world) outcomes(s *model.System, kind model.MoveKind, id model.ID, about
 		if slices.ContainsFunc(spends, func(b model.Budget) bool { return w.left[b] == 0 }) || w.isEarly(s, id, o) {
 			continue
 		}
-		survive := slices.DeleteFunc(slices.Clone(rest), func(n model.Message[any]) bool { return lost(s.Network, o.Move, n) })
-		next := world{slices.Clone(w.agents), survive, maps.Clone(w.left), w.memory, w.moves + 1, w.cuts, w.deadlines, w.untold, new("")}
+		survive := slices.DeleteFunc(slices.Clone(rest), func(n model.Message[any]) bool { return lost(o.Move, n) })
+		next := world{slices.Clone(w.agents), survive, maps.Clone(w.left), w.memory, w.moves + 1, w.cuts, w.deadlines, w.broken, new("")}
 		next.agents[id-1] = o.Next
 		next.reconnect(s, o.Move)
-		next.inFlight = slices.Concat(next.inFlight, next.connected(s, o.Sent))
+		sent := slices.DeleteFunc(slices.Clone(o.Sent), func(m model.Message[any]) bool { return !next.canSend(s, pairEnd{id, m.To}) })
+		next.inFlight = slices.Concat(next.inFlight, sent)
 		next.wind(s, id, o.Timing)
 		next.loseOnCuts(s)
 		for _, b := range spends {
@@ -181,14 +182,11 @@ func (w world) outcomes(s *model.System, kind model.MoveKind, id model.ID, about
 	return all
 }
 
-// lost says whether a move loses a message beyond its own.
-func lost(n model.Network, by model.Move, m model.Message[any]) bool {
-	ends := []model.ID{m.From, m.To}
+// lost says whether a move loses a message beyond its own, other than by breaking a connection.
+func lost(by model.Move, m model.Message[any]) bool {
 	switch by.Kind {
 	case model.Wipe, model.Restart, model.Crash, model.Interrupt, model.InterruptAct, model.PowerFailure, model.PowerInterrupt, model.PowerInterruptAct:
-		return m.From == by.To && m.To == by.To || n == model.TCP && slices.Contains(ends, by.To)
-	case model.Disconnect:
-		return slices.Contains(ends, by.From) && slices.Contains(ends, by.To) && m.From != m.To
+		return m.From == by.To && m.To == by.To
 	}
 	return false
 }
@@ -197,7 +195,7 @@ func lost(n model.Network, by model.Move, m model.Message[any]) bool {
 // count once; on fifo only their order in each queue does.
 func (w world) key(s *model.System) string {
 	if *w.known == "" {
-		*w.known = encode(w.agents) + encode(w.held(s)) + encode(w.left) + encode(w.memory) + encode(w.cuts) + encode(w.deadlines) + encode(w.untold)
+		*w.known = encode(w.agents) + encode(w.held(s)) + encode(w.left) + encode(w.memory) + encode(w.cuts) + encode(w.deadlines) + encode(w.broken)
 	}
 	return *w.known
 }

@@ -223,9 +223,8 @@ func (w world) renamed(s *model.System, to []model.ID) world {
 	if o, ok := w.memory.(witnessed); ok {
 		image.memory = witnessed{to[o.last], o.count}
 	}
-	image.untold = map[[2]model.ID]bool{}
-	for end := range w.untold {
-		image.untold[[2]model.ID{to[end[0]], to[end[1]]}] = true
+	for end, counts := range w.broken {
+		image.setBroken(pairEnd{to[end[0]], to[end[1]]}, counts...)
 	}
 	for at, ticks := range w.deadlines {
 		image.deadlines[[2]int{int(to[at[0]]), at[1]}] = ticks

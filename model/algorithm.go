@@ -124,6 +124,7 @@ func (s *System) codeAndSetting() *System {
 	c.Name, c.Params = s.Name, maps.Clone(s.Params)
 	c.Network, c.Lossy = s.Network, s.Lossy
 	c.TimersLast, c.SlowRestarts, c.Drift = s.TimersLast, s.SlowRestarts, s.Drift
+	c.MaxBehind = s.MaxBehind
 	c.Starts, c.OtherStarts = maps.Clone(s.Starts), slices.Clone(s.OtherStarts)
 	c.Wipe, c.Restart, c.Crash = slices.Clone(s.Wipe), slices.Clone(s.Restart), slices.Clone(s.Crash)
 	c.Cuts, c.Upgrade = slices.Clone(s.Cuts), slices.Clone(s.Upgrade)

@@ -16,16 +16,16 @@ import (
 //
 // Every other agent is a peer, even one that has never sent anything. A connection breaks by a
 // disconnect or a drop, when the peer restarts, is wiped, crashes or changes its version, and at
-// both the start and the end of a cut or of a slow restart. That loses its messages in both
-// directions.
+// both the start and the end of a cut or of a slow restart. The next connection then begins.
 //
-// Each end that still runs is then told, at any later time, but before it receives a message of the
-// next connection. Every fair run tells it. Several breaks can become one notice. A new process is
-// told only of the peers that it cannot reach, because they do not run or a cut is in the way.
+// Each end notices a break by itself, at any later time, and in every fair run. Until then, it can
+// still receive what is left on the broken connection, in order, and what it sends is lost. The
+// notice loses the rest, and comes before any message of a later connection. Several breaks can
+// become one notice. An agent without the method goes through the same stages, but is not told.
 //
-// What the agent sends to the peer before it is told is lost. So is what it sends during a cut of
-// either direction, or while the peer does not run. All else, including what Disconnected sends,
-// travels on the next connection.
+// A new process begins on the latest connection. It is told only of the peers that it cannot reach,
+// because they do not run or a cut is in the way. What the agent sends to such a peer is lost. All
+// else, including what Disconnected sends, travels on the connection that the agent then uses.
 //
 // To observers, a Break is the Body of a Notice, and of each fault that concerns a connection in
 // place of one message.
@@ -79,13 +79,15 @@ func (k MoveKind) takes(body any) bool {
 	signal, isSignal := body.(connection.Signal)
 	switch {
 	case !isSignal:
-		return k != Notice
+		return k != Notice && k != Reconnect
 	case signal == connection.Notice:
-		return k == Notice || k == Interrupt || k == PowerInterrupt
+		return k == Notice || k == Interrupt || k == PowerInterrupt || k == HangUp
 	case signal == connection.Held:
 		return k == Disconnect || k == Drop
+	case signal == connection.Idle:
+		return k == Disconnect
 	}
-	return k == Disconnect
+	return k == Reconnect
 }
 
 func notify(at Site, l Local, m Message[any]) []Outcome {

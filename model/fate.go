@@ -18,7 +18,8 @@ const (
 // Takes reports whether one copy of the message is removed.
 func (f Fate) Takes() bool { return f == Leaves || f == LeavesEnds }
 
-// Loses reports whether a move with this fate loses the messages from one agent to another.
+// Loses reports whether a move with this fate loses the messages from one agent to another. On
+// TCP, a receiver that has not noticed yet can still take them; see Break.
 func (f Fate) Loses(by Move, from, to ID) bool {
 	switch f {
 	case Breaks:

@@ -27,8 +27,8 @@ func ParseMoveKind(name string) (MoveKind, bool) {
 
 func (k MoveKind) String() string { return moveKinds[k].name }
 
-// OfMessage reports whether moves of this kind concern a message on the network or, for an agent
-// that is told of a Break, its connection.
+// OfMessage reports whether moves of this kind concern a message on the network or, on TCP, a
+// connection.
 func (k MoveKind) OfMessage() bool { return moveKinds[k].message }
 
 // IsAction reports whether moves of this kind are actions of the agent.

@@ -271,7 +271,7 @@ func (s *System) FairnessClasses(m Move, byDefault any) (classes []FairnessClass
 		m.Kind = Deliver // the network does the same in both
 	}
 	for i, f := range s.Fairness {
-		if m.Kind == Tick || m.Kind == Recover || m.Kind == Notice {
+		if m.Kind == Tick || m.Kind == Recover || m.Kind == Notice || m.Kind == Reconnect {
 			break // time passes, agents come back and breaks are noticed, whatever else is assumed
 		}
 		if name := f.Class(m); name != "" {

@@ -35,7 +35,7 @@ func (p Property) AssumingStop(name string, moves func(m Move) bool) Property {
 // Includes is only for caulk's engine.
 // It reports whether a move must stop. A nil Stop includes none.
 func (s *Stop) Includes(m Move, before, after View) bool {
-	if s == nil {
+	if s == nil || m.Kind == Reconnect {
 		return false
 	}
 	return s.Moves(m.seen(), before, after)

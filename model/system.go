@@ -18,7 +18,7 @@ const (
 	Bag  Network = iota // in any order, each message at most once
 	Set                 // in any order, each message any number of times
 	Fifo                // in the order of sending, from each sender to each receiver
-	TCP                 // as Fifo, but a restart or crash of either agent loses the messages between them
+	TCP                 // as Fifo, but a restart or crash of either agent breaks their connection; see Break
 )
 
 var networkNames = []string{"bag", "set", "fifo", "tcp"}
@@ -64,6 +64,11 @@ type System struct {
 	// down, and a later move, Recover, calls its Restart; every fair run has this move. Meanwhile, its countdowns do not run,
 	// and properties see what it has on disk. On a bag and on TCP, a message that arrives is lost; otherwise it waits.
 	SlowRestarts bool
+
+	// MaxBehind limits, on TCP, how many connections an end can be behind its peer; see Break. With 0, a connection breaks at both
+	// ends at once. Nil means no limit if the budgets bound the breaks, and otherwise 2. The verdict names a limit that the faults
+	// can exceed.
+	MaxBehind *int
 
 	// Cuts restricts the budget Partitions to these cuts, and the verdict says so. Nil means all that AllCuts describes.
 	Cuts []Cut
@@ -210,7 +215,7 @@ func (s *System) Check() error {
 	}
 	for _, check := range []func(*System) error{
 		(*System).checkStarts, (*System).checkFaults, checkCuts, (*System).checkBudgets, checkTime,
-		(*System).checkObserver, (*System).checkSnapshot, (*System).checkFairness,
+		(*System).checkObserver, (*System).checkSnapshot, (*System).checkFairness, (*System).checkBehind,
 	} {
 		if err := check(s); err != nil {
 			return err

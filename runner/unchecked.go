@@ -7,7 +7,6 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
-	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/link"
 	"github.com/caulk-go/caulk/runner/internal/reports"
@@ -58,22 +57,8 @@ func (n *Node) logAssumptions() {
 	if sys.Network == model.Set && !sys.Lossy && slices.ContainsFunc(sys.Properties, needsProgress) {
 		n.log.Logf(slog.LevelWarn, "a set repeats every message for ever, but a node sends it once: check liveness and AtEnd properties with --lossy, or on a bag")
 	}
-	if len(n.peers) > 0 && n.tick > 0 {
-		n.logLateBreaks()
-	}
 	if sys.TimersLast {
 		n.log.Logf(slog.LevelWarn, "the system has TimersLast, but real timers do not wait for messages: also check its safety without that")
-	}
-}
-
-// logLateBreaks names what the countdowns of nodes on tcp can notice, and those of a search cannot.
-func (n *Node) logLateBreaks() {
-	sys := &n.c.System
-	canRestart := len(sys.Restart)+len(sys.Wipe) > 0
-	if call.HasNotices(sys) { // no other network has notices, so none can check this
-		n.log.Logf(slog.LevelWarn, "in a search, a connection breaks at both ends at once, but a real peer takes its messages until it hears of the break, and countdowns can tell the difference: let no lease rely on that")
-	} else if sys.Network == model.TCP && canRestart {
-		n.log.Logf(slog.LevelWarn, "on tcp, a restart loses all messages at once, but a real peer takes them until it hears of the restart, and countdowns can tell the difference: also check the system with --network fifo --lossy")
 	}
 }
 

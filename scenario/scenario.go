@@ -37,8 +37,8 @@ type Case struct {
 	// system are copies, and Starts and Budgets are not nil. A note says if it changes nothing.
 	//
 	// Smaller settings repeat what the flags of the command can change, too: Starts, Budgets, Wipe,
-	// Restart, Crash, Network, Lossy, TimersLast and SlowRestarts. After a change of Cuts, Upgrade,
-	// Drift or any code, an effort lowers only budgets, and a note says so. So choose properties with
+	// Restart, Crash, Network, Lossy, TimersLast, SlowRestarts and MaxBehind. After a change of Cuts,
+	// Upgrade, Drift or any code, an effort lowers only budgets, and a note says so. So choose properties with
 	// Options.Properties.
 	//
 	// To change a parameter, set Config.Params. System.Params only describes a system. So a case with an
@@ -61,7 +61,8 @@ type Case struct {
 //
 // The counts and paths of a reduced search or an effort can change between releases. So if its report differs, the case is searched again
 // with Options.StableCounts, and passes if that report matches. Check is then called for both.
-// The second report does not count if it lacks a violation or an Untested of the first.
+// The second report does not count if it lacks a violation or an Untested of the first. On tcp with faults, these counts are those of a
+// model.System.MaxBehind of 0. So there, a case that sets StableCounts itself is first searched without them, too.
 type Want struct {
 	// Verdict can be empty: then every verdict except Untested is accepted. That includes Violated,
 	// unless the case is Strict, and has neither a Check nor a field about the violation.
@@ -207,15 +208,7 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration, 
 		options.Progress = leavingTimeToReport(options.Progress, time.Now().Add(left), cancel)
 	}
 	options.CheapLabels = options.CheapLabels || !c.Want.readsLabels()
-	report, err := explore(ctx, t, c, options)
-	failure := mismatch(c.Want.current(&c.System, report, err), report, err)
-	if failure != "" && canDifferWhenStable(c, report) {
-		options = withStableCounts(options, c.Want)
-		stable, err := explore(ctx, t, c, options)
-		if mismatch(c.Want.current(&c.System, stable, err), stable, err) == "" && !losesFinding(c.Want, report, stable) {
-			report, failure = stable, ""
-		}
-	}
+	report, options, failure, err := search(ctx, t, c, options)
 	isOfSmaller := false
 	if failure == "" && err == nil {
 		failure = checkExtent(ctx, t, c, options, report)

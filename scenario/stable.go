@@ -1,9 +1,13 @@
 package scenario
 
 import (
+	"cmp"
+	"context"
 	"slices"
+	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/model"
 )
@@ -18,6 +22,9 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 	switch {
 	case r == nil || o.StableCounts || o.Resume != "" || cutByTime(r):
 		return false
+	case hasLateEnds(c) && o.Aim != explorer.AimAtDeepBugs: // an earlier release has other states
+		isViolatedByNewRule := r.Violation != nil && (c.Want.acceptsSample() || wanted == explorer.Holds)
+		return !isViolatedByNewRule && (!r.Endless || hasLimit(o) || !o.KeepGoing && hasFiniteViolation(&c.System, r))
 	case o.Aim == explorer.AimAtDeepBugs: // no earlier release has it
 		return false
 	case r.Effort != nil: // in an earlier release, another search can have come first, or no proof at all
@@ -40,6 +47,11 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 	}
 	stopsAtViolation := !o.KeepGoing && hasFiniteViolation(&c.System, r)
 	return !r.Endless || hasLimit(o) || stopsAtViolation
+}
+
+// hasLateEnds reports whether Options.StableCounts would lower the MaxBehind of a case to 0.
+func hasLateEnds(c Case) bool {
+	return c.System.MaxBehind == nil && c.Options.Resume == "" && c.System.Check() == nil && call.HasLateEnds(&c.System)
 }
 
 // losesFinding reports whether the second search of a case has missed a violation or an "untested"
@@ -84,4 +96,32 @@ func withStableCounts(o explorer.Options, w Want) explorer.Options {
 func hasFiniteViolation(sys *model.System, r *explorer.Report) bool {
 	isOfRuns := func(p model.Property) bool { return p.Name == r.Violation.Property && p.Kind.Liveness() }
 	return r.Violation != nil && !slices.ContainsFunc(sys.Properties, isOfRuns)
+}
+
+// search returns the report of a case, and how it differs from the Want. A case whose first report
+// differs can still pass with Options.StableCounts. A case that has these on tcp is first searched
+// without them, because they check less. It also returns the options of the last search.
+func search(ctx context.Context, t *testing.T, c Case, o explorer.Options) (_ *explorer.Report, _ explorer.Options, failure string, _ error) {
+	t.Helper()
+	mustBeStable := o.StableCounts && hasLateEnds(c)
+	o.StableCounts = o.StableCounts && !mustBeStable
+	first, err := explore(ctx, t, c, o)
+	failure = mismatch(c.Want.current(&c.System, first, err), first, err)
+	switch {
+	case mustBeStable && first != nil:
+		o.StableCounts = true
+	case failure != "" && canDifferWhenStable(c, first):
+		o = withStableCounts(o, c.Want)
+	default:
+		return first, o, failure, err
+	}
+	stable, errStable := explore(ctx, t, c, o)
+	ofStable := mismatch(c.Want.current(&c.System, stable, errStable), stable, errStable)
+	switch {
+	case !losesFinding(c.Want, first, stable) && (ofStable == "" || mustBeStable):
+		return stable, o, ofStable, errStable
+	case mustBeStable && first.Violation != nil:
+		failure = cmp.Or(failure, "The case is violated if each end of a connection notices a break by itself, which Options.StableCounts leaves out.")
+	}
+	return first, o, failure, err
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/tcp"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -13,10 +14,11 @@ type environment struct {
 	cuts       []model.Cut
 	countdowns [][]model.NodeAction // by agent
 	ends       []end
+	tcp        tcp.Rules
 }
 
 func newEnvironment(sys *model.System) *environment {
-	e := &environment{sys: sys, cuts: sys.AllCuts(), ends: endsOf(sys)}
+	e := &environment{sys: sys, cuts: sys.AllCuts(), ends: endsOf(sys), tcp: tcp.RulesOf(sys)}
 	for _, n := range sys.Agents {
 		e.countdowns = append(e.countdowns, model.Countdowns(n))
 	}
@@ -33,12 +35,13 @@ func (e *environment) severs(st State, from, to model.ID) bool {
 	return slices.ContainsFunc(st.cuts, func(i int) bool { return e.cuts[i].Severs(from, to) })
 }
 
-// loseSevered returns the network of a state without the messages that its cuts lose.
+// loseSevered returns the network of a state without the messages that its cuts lose. On a
+// connection, package tcp decides that.
 func (e *environment) loseSevered(st State) []posted {
 	if len(st.cuts) == 0 || e.sys.Network.Retransmits() {
 		return st.network
 	}
-	return slices.DeleteFunc(slices.Clone(st.network), func(m posted) bool { return e.severs(st, m.From, m.To) })
+	return slices.DeleteFunc(slices.Clone(st.network), func(m posted) bool { return !e.hasEnd(m.Envelope) && e.severs(st, m.From, m.To) })
 }
 
 // globalMoves returns the moves of a kind that is Global, without regard to assumptions. busy reports whether timers wait for a message.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/internal/agent/tcp"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -23,11 +25,7 @@ func newMover(s *Stepper, st State) (mover, error) {
 	if !s.sys.TimersLast {
 		return at, nil
 	}
-	// A notice holds back no timer, but a message behind it is as fast as any other, unless its
-	// receiver may refuse it.
-	at.busy = slices.ContainsFunc(st.network, func(m posted) bool {
-		return st.notices[end{m.To, m.From}] && !s.sys.Node(m.To).CanRefuse()
-	})
+	at.busy = s.holdsTimers(st)
 	for _, k := range []model.MoveKind{model.Deliver, model.Miss} {
 		arrivals, err := at.movesOf(k)
 		if err != nil {
@@ -94,7 +92,7 @@ func (s mover) agentMoves(k model.MoveKind, id model.ID, m *call.Envelope) ([]Ch
 	if !k.Concerns(s.sys, id) {
 		return nil, nil
 	}
-	if m != nil && s.isBlocked(s.st, *m) {
+	if m != nil && s.isBlocked(s.st, k, *m) {
 		return nil, nil
 	}
 	exhausted := s.env.spent(s.st, id, s.busy)
@@ -123,7 +121,8 @@ func (s mover) agentMoves(k model.MoveKind, id model.ID, m *call.Envelope) ([]Ch
 		if err != nil {
 			return nil, err
 		}
-		isDelivery := k.OfMessage() && !k.Fault()
+		signal, isSignal := o.Move.Body.(connection.Signal)
+		isDelivery := k.OfMessage() && !k.Fault() && (!isSignal || tcp.IsFair(signal))
 		c.Sent, c.Fair = o.Sent, o.Fair || isDelivery
 		c.Timing = o.Timing
 		c.Next, err = s.after(k, id, m, o)
@@ -173,12 +172,10 @@ func (s mover) after(k model.MoveKind, id model.ID, m *call.Envelope, o call.Out
 	} else if fate == model.Doubles {
 		network = append(network, s.st.network[s.st.indexOf(*m)])
 	}
-	next.network = slices.DeleteFunc(network, func(m posted) bool { return fate.Loses(o.Move, m.From, m.To) })
-	next.notices = s.st.notices
+	next.network = slices.DeleteFunc(network, func(m posted) bool { return !s.env.hasEnd(m.Envelope) && fate.Loses(o.Move, m.From, m.To) })
+	next.behind = s.st.behind
 	next = s.withBreaks(next, o.Move)
-	next.network = send(s.sys.Network, next.network, id, o)
-	next.network = s.loseUnconnected(next, id)
-	next.network = s.env.loseSevered(next)
+	next.network = s.withSent(next, id, o)
 	for _, b := range o.Spends {
 		if _, limited := next.left[b]; limited {
 			next.left[b]--

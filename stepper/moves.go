@@ -39,7 +39,7 @@ type Choice struct {
 // Moves returns all possible moves in a fixed order: by kind, as in model.MoveKinds; moves with a
 // message by receiver, sender, label and body; other moves by agent, and actions in the agent's
 // order. Identical copies of a message are one move. On fifo and tcp, only the first message of
-// each queue has moves, and a message on a cut link or behind a notice has none. If an agent is halted, there are no moves.
+// each queue has moves, and a message has none while it waits on a cut link or behind a break. If an agent is halted, there are no moves.
 func (s *Stepper) Moves(st State) ([]Choice, error) {
 	if s.halted(st) {
 		return nil, nil

@@ -31,7 +31,7 @@ func MapCounters(s *Stepper, st State, f func(counter int) int) State {
 	for i, m := range st.network {
 		st.network[i].Body = shifter.Body(m.Body, f)
 	}
-	st.network = send(s.sys.Network, st.network, 0, call.Outcome{}) // sorts them again
+	st.network = inOrder(s.sys.Network, st.network)
 	if s.sys.Observer != nil {
 		st.memory = shifter.Memory(st.memory, f)
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // State is a system state: the local states, the messages in flight, the remaining budgets, the partitions,
-// the waiting notices, the times of countdowns, and the state of the observer. It is immutable, and belongs to the Stepper that created it. The zero
+// the breaks that are not noticed yet, the times of countdowns, and the state of the observer. It is immutable, and belongs to the Stepper that created it. The zero
 // State is not a state.
 type State struct {
 	locals  []string             // encoded model.Locals; index i is agent i+1
@@ -24,7 +24,7 @@ type State struct {
 	memory  string               // the encoded state of the observer, or ""
 	cuts    []int                // the indexes of the active cuts, ascending
 	elapsed map[countdown]int    // the ticks since each running countdown was started
-	notices map[end]bool         // the ends that are yet to be told of a break
+	behind  map[end]int          // the breaks that each end has not noticed, if there are any
 
 	originals originals // not a part of the state
 }
@@ -32,6 +32,7 @@ type State struct {
 // posted is a message in flight. Equal messages are in the order of sending.
 type posted struct {
 	call.Envelope
+	marks  int      // on tcp, how many breaks its receiver must notice before it can take the message
 	sender model.ID // also if the envelope does not contain it; it is not a part of the state
 	order  int      // higher if it was sent later; not a part of the state either
 
@@ -39,7 +40,7 @@ type posted struct {
 	merged   []any // on a set, the originals of the equal messages that were also sent; no two are alike
 }
 
-func equalPosted(a, b posted) bool { return a.Envelope == b.Envelope }
+func equalPosted(a, b posted) bool { return a.Envelope == b.Envelope && a.marks == b.marks }
 
 // IsZero reports whether this is the zero State.
 func (st State) IsZero() bool { return len(st.locals) == 0 }
@@ -48,7 +49,7 @@ func (st State) IsZero() bool { return len(st.locals) == 0 }
 func (st State) Equal(other State) bool {
 	return slices.Equal(st.locals, other.locals) && slices.EqualFunc(st.network, other.network, equalPosted) &&
 		maps.Equal(st.left, other.left) && st.memory == other.memory && slices.Equal(st.cuts, other.cuts) &&
-		maps.Equal(st.elapsed, other.elapsed) && maps.Equal(st.notices, other.notices)
+		maps.Equal(st.elapsed, other.elapsed) && maps.Equal(st.behind, other.behind)
 }
 
 // Local returns the encoded state of an agent. The encodings of two agents of the same type are
@@ -166,7 +167,11 @@ func decode(c *call.Caller, envelopes []call.Envelope) []model.Message[any] {
 
 // send returns the network with the messages that an agent sends.
 func send(kind model.Network, network []posted, sender model.ID, step call.Outcome) []posted {
-	all := slices.Clone(network)
+	return inOrder(kind, slices.Concat(network, post(network, sender, step)))
+}
+
+// post returns the messages of a step, as later ones than those of a network.
+func post(network []posted, sender model.ID, step call.Outcome) (sent []posted) {
 	last := 0
 	for _, m := range network {
 		last = max(last, m.order)
@@ -176,8 +181,13 @@ func send(kind model.Network, network []posted, sender model.ID, step call.Outco
 		if step.Originals != nil {
 			m.original = step.Originals.Bodies[i]
 		}
-		all = append(all, m)
+		sent = append(sent, m)
 	}
+	return sent
+}
+
+// inOrder sorts messages in place, as a State has them.
+func inOrder(kind model.Network, all []posted) []posted {
 	slices.SortStableFunc(all, func(a, b posted) int {
 		order := compareEnds(a.Envelope, b.Envelope)
 		if !kind.Ordered() {

@@ -62,6 +62,9 @@ type Outcome struct {
 //
 // If a step is marked AsPlainGo, the whole path is replayed as plain Go. A path without steps is tried in both ways.
 //
+// On tcp, the steps also say how far an end can be behind its peer. If none does, a connection breaks
+// at both ends at once. A list of labels that is not possible so gets the limit of the system.
+//
 // Replay finds the move of a step by its label, and by its body if several messages have
 // that label. It ignores the step's remaining fields, and the path's setting. It returns an
 // error if the system is invalid, if a handler is not pure or does not return, or if
@@ -99,6 +102,25 @@ func (r Replayer) ReplayPossible(sys *model.System, p Path) (o Outcome, skipped 
 }
 
 func (r Replayer) replay(sys *model.System, p Path, skipped *[]string) (Outcome, error) {
+	if !call.HasLateEnds(sys) && sys.MaxBehind == nil {
+		return r.replayIn(sys, p, skipped)
+	}
+	limited := *sys
+	limited.MaxBehind = new(p.MaxBehind())
+	hasOnlyLabels := !slices.ContainsFunc(p.Steps, func(step Step) bool { return step.Move != "" })
+	if hasOnlyLabels && !isPossible(&limited, p) && isPossible(sys, p) {
+		return r.replayIn(sys, p, skipped)
+	}
+	return r.replayIn(&limited, p, skipped)
+}
+
+// isPossible reports whether a system can make the moves of a path.
+func isPossible(sys *model.System, p Path) bool {
+	o, err := Replayer{}.replayIn(sys, p, nil)
+	return err == nil && o.Verdict != Diverged
+}
+
+func (r Replayer) replayIn(sys *model.System, p Path, skipped *[]string) (Outcome, error) {
 	whole := *sys
 	whole.Properties = sys.AllProperties()
 	s, err := stepper.New(&whole, 0)
@@ -279,8 +301,10 @@ func (o Outcome) Labels() []string {
 	return labels
 }
 
-// String describes the outcome in one line.
+// String describes the outcome in one line. Like a story, it does not count the reconnects that were made.
 func (o Outcome) String() string {
+	visible := slices.DeleteFunc(slices.Clone(o.Made), func(c stepper.Choice) bool { return c.Move.Kind == model.Reconnect })
+	o.Made, o.Length = visible, o.Length-len(o.Made)+len(visible)
 	made := len(o.Made)
 	text := fmt.Sprintf("fixed: nothing fails (moves: %d)", o.Length)
 	switch o.Verdict {

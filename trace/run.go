@@ -163,8 +163,10 @@ func (o *Outcome) addClasses(to classes, c stepper.Choice) error {
 	var byDefault any
 	switch {
 	case !c.Fair:
-	case !c.Move.Kind.OfMessage(), c.Move.Kind == model.Notice:
-		byDefault = c.Move // its agent, and its action or peer
+	case !c.Move.Kind.OfMessage():
+		byDefault = c.Move // its agent and its action
+	case c.Move.Kind == model.Notice, c.Move.Kind == model.Reconnect:
+		byDefault = model.Move{Kind: model.Notice, From: c.Move.From, To: c.Move.To}
 	case sys.Network.Ordered():
 		byDefault = [2]model.ID{c.Move.From, c.Move.To}
 	default:

@@ -30,6 +30,7 @@ type Setting struct {
 
 	TimersLast   bool `json:"timers_last,omitempty"`
 	SlowRestarts bool `json:"slow_restarts,omitempty"`
+	MaxBehind    *int `json:"max_behind,omitempty"`
 
 	// Upgrade is model.System.Upgrade. It has no flag, and Apply ignores it.
 	Upgrade []model.ID `json:"upgrade,omitempty"`
@@ -42,12 +43,13 @@ type Setting struct {
 	OtherStarts []map[model.ID]string `json:"other_starts,omitempty"`
 }
 
-// SettingOf returns the setting of a system. Only OtherStarts and Upgrade can be nil.
+// SettingOf returns the setting of a system. Of its lists and maps, only OtherStarts and Upgrade
+// can be nil.
 func SettingOf(s *model.System) Setting {
 	setting := Setting{
 		Algo: s.Name, Agents: len(s.Agents), Params: s.Params, Starts: s.Starts, OtherStarts: s.OtherStarts, Network: s.Network.String(),
 		Lossy: s.Lossy, Wipe: s.Wipe, Restart: s.Restart, Crash: s.Crash, Budgets: map[string]int{}, TimersLast: s.TimersLast,
-		SlowRestarts: s.SlowRestarts, Upgrade: s.Upgrade,
+		SlowRestarts: s.SlowRestarts, MaxBehind: s.MaxBehind, Upgrade: s.Upgrade,
 	}
 	for b, n := range s.Budgets {
 		setting.Budgets[b.String()] = n
@@ -72,6 +74,9 @@ func (s Setting) complete() Setting {
 		*ids = slices.Compact(sorted)
 	}
 	s.Upgrade = slices.Compact(slices.Sorted(slices.Values(s.Upgrade)))
+	if s.MaxBehind != nil {
+		s.MaxBehind = new(*s.MaxBehind)
+	}
 	s.OtherStarts = slices.Clone(s.OtherStarts)
 	for i, other := range s.OtherStarts {
 		s.OtherStarts[i] = map[model.ID]string{}
@@ -91,8 +96,8 @@ func (s Setting) System(a *model.Algorithm) (model.System, error) {
 	return sys, err
 }
 
-// Apply replaces the network, starts, faults, budgets, TimersLast and SlowRestarts of a system by those of
-// the setting. If the setting has no network, the system keeps its own. Errors have one line.
+// Apply replaces the network, starts, faults, budgets, TimersLast, SlowRestarts and MaxBehind of a system
+// by those of the setting. If the setting has no network, the system keeps its own. Errors have one line.
 func (s Setting) Apply(sys *model.System) error {
 	s = s.complete()
 	if s.Network != "" {
@@ -104,7 +109,7 @@ func (s Setting) Apply(sys *model.System) error {
 	}
 	sys.Starts, sys.OtherStarts = s.Starts, s.OtherStarts
 	sys.Lossy, sys.Wipe, sys.Restart, sys.Crash = s.Lossy, s.Wipe, s.Restart, s.Crash
-	sys.TimersLast, sys.SlowRestarts = s.TimersLast, s.SlowRestarts
+	sys.TimersLast, sys.SlowRestarts, sys.MaxBehind = s.TimersLast, s.SlowRestarts, s.MaxBehind
 	sys.Budgets = map[model.Budget]int{}
 	for _, name := range slices.Sorted(maps.Keys(s.Budgets)) {
 		b, err := model.ParseBudget(name)
@@ -154,6 +159,9 @@ func (s Setting) Flags() []string {
 	}
 	add(s.TimersLast, "--timers-last")
 	add(s.SlowRestarts, "--slow-restarts")
+	if s.MaxBehind != nil {
+		add(true, "--max-behind", strconv.Itoa(*s.MaxBehind))
+	}
 	add(s.From != "", "--from", s.From)
 	return flags
 }

@@ -32,6 +32,10 @@ type Step struct {
 	// AsPlainGo marks the moves of a path that needs values as handlers have returned them, and not copies: see stepper.Stepper.AsPlainGo.
 	AsPlainGo bool `json:"as_plain_go,omitempty"`
 
+	// MaxBehind is set for the moves that can break a connection of tcp. It is how many connections an
+	// end could be behind its peer when the path was made; see model.System.MaxBehind.
+	MaxBehind int `json:"max_behind,omitempty"`
+
 	// InLibraries marks the moves of a path of a service that also switches in the goroutines that
 	// libraries start.
 	InLibraries bool `json:"in_libraries,omitempty"`
@@ -49,6 +53,9 @@ func (s Step) Text() string {
 // StepOf returns a move of a stepper as a step of a path.
 func StepOf(s *stepper.Stepper, c stepper.Choice) Step {
 	step := Step{Move: c.Move.Name(), Label: c.Label, From: c.Move.From, To: c.Move.To, Body: c.Body, AsPlainGo: s.IsPlainGo()}
+	if c.Move.Kind.Fault() || c.Move.Kind == model.Recover {
+		step.MaxBehind, _ = s.System().Behind()
+	}
 	if !c.Next.IsZero() {
 		step.State = s.Label(c.Next)
 	}
@@ -66,6 +73,15 @@ type Path struct {
 	// for ever. It is for properties about whole runs; nil if the run stays in the last
 	// state.
 	LoopFrom *int
+}
+
+// MaxBehind returns the limit of model.System.MaxBehind with which the path was made. It is 0 for a
+// path of v0.1.9 or an earlier release.
+func (p Path) MaxBehind() (limit int) {
+	for _, step := range p.Steps {
+		limit = max(limit, step.MaxBehind)
+	}
+	return limit
 }
 
 // Read reads a path from a path file, from a report with a violation, or from a JSON

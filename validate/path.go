@@ -107,6 +107,11 @@ func (c *propertyChecker) path(starts map[model.ID]string, property string) (pat
 	sys := *c.Sys
 	sys.Starts, sys.OtherStarts, sys.TimersLast, sys.SlowRestarts = starts, nil, false, false
 	o, err := trace.Replay(&sys, trace.Path{Steps: c.steps, Property: property})
+	if err == nil && o.Verdict == trace.Diverged && sys.Network == model.TCP {
+		if steps := withReconnects(sys, c.steps); steps != nil {
+			o, err = trace.Replay(&sys, trace.Path{Steps: steps, Property: property})
+		}
+	}
 	switch {
 	case err != nil:
 		return nil, firstLine(err)

@@ -37,9 +37,9 @@ func (c *Caller) ObserverStart() (string, error) {
 func equal[T comparable](a, b T) bool { return a == b }
 
 // Observe returns the state of the observer after a move. It is unchanged if the observer does not
-// observe the agent, or if the agent starts from a Snapshot.
+// observe the agent, if the agent starts from a Snapshot, and after a model.Reconnect.
 func (c *Caller) Observe(memory string, e Event) (string, error) {
-	if !c.sys.Observer.Sees(e.Agent) || e.Kind == model.Beginning && c.sys.Snapshot != nil {
+	if !c.sys.Observer.Sees(e.Agent) || e.Kind == model.Reconnect || e.Kind == model.Beginning && c.sys.Snapshot != nil {
 		return memory, nil
 	}
 	where := func() Site {

@@ -14,6 +14,12 @@ import (
 // HasNotices reports whether an agent of a system is told of broken connections.
 func HasNotices(sys *model.System) bool { return len(Listeners(sys)) > 0 }
 
+// HasEnds reports whether the states of a system must say which ends have not noticed a break.
+func HasEnds(sys *model.System) bool { return HasNotices(sys) || HasLateEnds(sys) }
+
+// HasLateEnds reports whether an agent can still use a connection that has broken.
+func HasLateEnds(sys *model.System) bool { return model.Reconnect.Concerns(sys, 1) }
+
 // CanNotice reports whether a system also allows a move that breaks a connection.
 func CanNotice(sys *model.System) bool { return HasNotices(sys) && CanBreak(sys) }
 
@@ -35,20 +41,6 @@ func HasDisconnected(agent model.Node) bool {
 	return HasNotices(&model.System{Agents: []model.Node{agent}, Network: model.TCP})
 }
 
-// Breaks reports whether a move breaks the connection of two agents, in a system with some cuts.
-func Breaks(cuts []model.Cut, m model.Move, a, b model.ID) bool {
-	switch m.Kind {
-	case model.Partition, model.Heal:
-		cut := cuts[slices.IndexFunc(cuts, func(c model.Cut) bool { return c.String() == m.Action })]
-		return cut.Severs(a, b) || cut.Severs(b, a)
-	case model.Drop:
-		return model.Breaks.Loses(m, a, b)
-	case model.Recover:
-		return model.BreaksAll.Loses(m, a, b)
-	}
-	return m.Kind.Fate(model.TCP).Loses(m, a, b)
-}
-
 // signalPrefix returns what the encodings of all signals begin with: a whole body, and one more byte.
 // No encoding of a value continues another, so no message can look like a signal.
 func signalPrefix(body *canonical.Codec) (string, error) {
@@ -56,7 +48,7 @@ func signalPrefix(body *canonical.Codec) (string, error) {
 	return string(zero) + "!", err
 }
 
-// Signal returns the envelope of a signal to an agent, in a system that HasNotices.
+// Signal returns the envelope of a signal to an agent, in a system that HasEnds.
 func (c *values) Signal(peer, agent model.ID, s connection.Signal) Envelope {
 	return Envelope{From: peer, To: agent, Body: c.signals + string(rune(s))}
 }
@@ -65,7 +57,7 @@ func (c *values) Signal(peer, agent model.ID, s connection.Signal) Envelope {
 func (c *Caller) Signals() (all []Envelope) {
 	for _, agent := range c.sys.Population() {
 		for _, peer := range c.sys.Population() {
-			if peer == agent || !model.Notice.Concerns(c.sys, agent) {
+			if peer == agent || c.signals == "" {
 				continue
 			}
 			for s := range connection.Signal(connection.Signals) {

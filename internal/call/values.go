@@ -19,7 +19,7 @@ type values struct {
 
 	exact    []*canonical.ExactEncoder // by agent; can be nil
 	flatBody bool
-	signals  string // see signalPrefix; empty unless the system HasNotices
+	signals  string // see signalPrefix; empty unless the system HasEnds
 
 	ignoresPaths bool // see Caller.IgnoreImportPaths
 }

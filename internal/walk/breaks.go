@@ -1,41 +1,81 @@
 package walk
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/internal/agent/tcp"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/model"
 )
 
-// This file tells what broken connections do, in a system whose agents are told of them.
+// This file tells what broken connections do.
 
-// signalText returns what an agent does in a move with one of its connections.
-func signalText(sys *model.System, m model.Move) string {
+// isOfConnection reports whether a move concerns a connection, and no message.
+func isOfConnection(m model.Move) bool { return connection.IsSignal(m.Body) || m.Kind == model.HangUp }
+
+// connectionText returns the agent that acts in a move with one of its connections, and what it does.
+func connectionText(sys *model.System, m model.Move) (agent model.ID, text string) {
 	peer := nameOf(sys, m.From)
 	switch {
+	case m.Kind == model.HangUp:
+		return m.From, "loses its connection to " + nameOf(sys, m.To)
 	case m.Kind == model.Drop:
-		return "loses a message from " + peer + ", and so the connection"
+		return m.To, "loses a message from " + peer + ", and so the connection"
+	case m.Body == connection.Leave:
+		return m.To, "takes its next connection to " + peer
+	case m.Kind == model.Reconnect:
+		return m.To, "loses old messages from " + peer
 	case m.Body != connection.Notice:
-		return "loses its connection to " + peer
+		return m.To, "loses its connection to " + peer
 	case m.Kind == model.Notice:
-		return "notices the break with " + peer
+		return m.To, "notices the break with " + peer
 	}
-	return "notices the break with " + peer + ", " + m.Does()
+	return m.To, "notices the break with " + peer + ", " + m.Does()
 }
 
-// loseUnconnected records the loss of the messages on each link that is empty after the last move.
-// It blames the latest break, because a message can be sent after the break that loses it.
-func (w *walker) loseUnconnected(messages *network) {
-	if !call.HasNotices(w.sys) {
-		return
-	}
-	inFlight := w.end.Envelopes()
+// hasEnds reports whether the stepper's rules of connections decide what a link loses.
+func (w *walker) hasEnds(from, to model.ID) bool { return from != to && w.followsEnds }
+
+// settleConnections records which messages the last move has lost, or has left on a broken connection.
+func (w *walker) settleConnections(messages *network) {
 	for l := range messages.open { //tidy:unordered each link is marked by itself
-		isOnLink := func(e call.Envelope) bool { return l == link{e.From, e.To} }
-		if !slices.ContainsFunc(inFlight, isOnLink) {
-			messages.lose(w.lastBreak(l), func(from, to model.ID) bool { return l == link{from, to} })
+		if w.hasEnds(l.from, l.to) {
+			w.settle(messages, l)
 		}
+	}
+}
+
+// settle compares the messages of a link with their numbers in the stepper's state.
+func (w *walker) settle(messages *network, l link) {
+	number, move := len(w.effects), w.effects[len(w.effects)-1].move
+	counts := w.end.Connections(l.to, l.from)
+	latest, old := counts[len(counts)-1], 0
+	for _, count := range counts[:len(counts)-1] {
+		old += count
+	}
+	flights := slices.Concat(slices.Collect(maps.Values(messages.open[l]))...) //tidy:unordered they are sorted
+	slices.SortFunc(flights, func(a, b *flight) int { return cmp.Compare(a.order, b.order) })
+
+	// A connection loses its newest messages if they cannot be sent, or at a cut that breaks nothing.
+	isWatched := model.Notice.Concerns(w.sys, l.from) || model.Notice.Concerns(w.sys, l.to)
+	for len(flights) > old+latest && latest == 0 {
+		newest := flights[len(flights)-1]
+		isSevered := move.Kind == model.Partition && !isWatched && messages.all[newest.index].Broken == 0
+		if newest.step != number && !isSevered {
+			break
+		}
+		messages.remove(l, newest, cmp.Or(messages.cutOf(l), w.lastBreak(l)))
+		flights = flights[:len(flights)-1]
+	}
+	for ; len(flights) > old+latest; flights = flights[1:] {
+		messages.remove(l, flights[0], cmp.Or(messages.all[flights[0].index].Broken, number))
+	}
+	for _, f := range flights[:min(old, len(flights))] {
+		messages.all[f.index].Broken = cmp.Or(messages.all[f.index].Broken, number)
 	}
 }
 
@@ -43,10 +83,36 @@ func (w *walker) loseUnconnected(messages *network) {
 // receiver was down from the start, that is the last step.
 func (w *walker) lastBreak(l link) int {
 	cuts := w.sys.AllCuts()
+	isWatched := model.Notice.Concerns(w.sys, l.from) || model.Notice.Concerns(w.sys, l.to)
 	for i, e := range slices.Backward(w.effects) {
-		if call.Breaks(cuts, e.move, l.from, l.to) {
+		isForced := e.move.Kind.Fate(model.TCP) >= model.Breaks
+		if tcp.ChangeOf(tcp.MoveOf(cuts, e.move), l.to, l.from).CanBreak() && (isWatched || isForced) {
 			return i + 1
 		}
 	}
 	return len(w.effects)
+}
+
+// addUnaware names, at each break, the agents that go on to receive or to send on that connection.
+func (w *walker) addUnaware(s *story.Story) {
+	if !call.HasLateEnds(w.stepper.System()) {
+		return
+	}
+	add := func(number int, id model.ID) {
+		step := &s.Steps[number-1]
+		if name := nameOf(w.sys, id); !slices.Contains(step.Unaware, name) {
+			step.Unaware = append(step.Unaware, name)
+		}
+	}
+	for _, m := range s.Messages {
+		switch {
+		case m.Broken > 0 && m.Arrives > 0:
+			add(m.Broken, m.To)
+		case m.Gone > 0 && m.Gone < m.Sent && len(w.effects[m.Sent-1].before.Connections(m.From, m.To)) > 1:
+			isTold := w.effects[m.Sent-1].move.Kind == model.Notice
+			if !isTold && s.Steps[m.Gone-1].Agent != m.From {
+				add(m.Gone, m.From)
+			}
+		}
+	}
 }

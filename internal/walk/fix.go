@@ -16,8 +16,13 @@ import (
 // story.Step.Fix. The text is empty if there is no such move, or if the twins cannot be compared.
 func FindFix(broken, fixed *model.System, from map[model.ID]string, path []trace.Step) (index int, text string) {
 	o, _ := trace.Replay(startingAt(broken, from), trace.Path{Steps: path})
-	s, err := stepper.New(startingAt(fixed, from), 0)
-	if err != nil || o.Start.IsZero() || len(broken.Agents) != len(fixed.Agents) {
+	if o.Start.IsZero() || len(broken.Agents) != len(fixed.Agents) {
+		return 0, ""
+	}
+	fixed = startingAt(fixed, from)
+	fixed.MaxBehind = o.Stepper.System().MaxBehind
+	s, err := stepper.New(fixed, 0)
+	if err != nil {
 		return 0, ""
 	}
 	if o.Stepper.IsPlainGo() {

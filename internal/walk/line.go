@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/values/canonical"
@@ -103,8 +102,9 @@ func (w Words) StepOf(m model.Move) story.Step {
 		l.Who = "time"
 	case m.Kind.Global():
 		l.Who, l.What = "network", cutText(w.sys, m)
-	case connection.IsSignal(m.Body):
-		l.Who, l.What = nameOf(w.sys, m.To), signalText(w.sys, m)
+	case isOfConnection(m):
+		l.Agent, l.What = connectionText(w.sys, m)
+		l.Who = nameOf(w.sys, l.Agent)
 	case m.Kind.OfMessage():
 		l.What = strings.TrimSpace(w.textOf(messageOf(m)) + " " + l.What)
 	}
@@ -158,7 +158,7 @@ func describeUnchanged(sys *model.System, m model.Move, sends []Sent, restarts [
 	recoversSilently := m.Kind == model.Recover && len(sends) == 0
 	hasMessage := m.Kind.OfMessage() && m.Kind != model.Notice
 	switch {
-	case m.Kind.Fault() || m.Kind.Global() || m.Kind == model.Miss || recoversSilently:
+	case m.Kind.Fault() || m.Kind.Global() || m.Kind == model.Miss || m.Kind == model.Reconnect || recoversSilently:
 		return nil
 	case len(sends) > 0 && hasMessage && sends[0].To == m.From:
 		texts[0] = "answers " + texts[0]

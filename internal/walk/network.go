@@ -117,6 +117,7 @@ func (n *network) apply(kind model.MoveKind, m Sent, step *story.Step, number in
 		n.all[f.index].Lost = number
 	} else {
 		n.all[f.index].Arrives = number
+		step.Broken = n.all[f.index].Broken
 		n.arrive(on, f, step, number)
 	}
 	switch {
@@ -166,8 +167,9 @@ func (n *network) overtaker(on link, f *flight) int {
 	return newest[i].step
 }
 
-// cut records the cuts after a step, and the loss of the messages on their links.
-func (n *network) cut(cuts []model.Cut, step int) {
+// cut records the cuts after a step, and the loss of the messages on their links, unless
+// these are spared.
+func (n *network) cut(cuts []model.Cut, step int, isSpared func(from, to model.ID) bool) {
 	var now []madeCut
 	for _, c := range cuts {
 		made := madeCut{c, step}
@@ -176,17 +178,35 @@ func (n *network) cut(cuts []model.Cut, step int) {
 		}
 		now = append(now, made)
 		if !n.kind.Retransmits() {
-			n.lose(made.step, c.Severs)
+			n.lose(made.step, func(from, to model.ID) bool { return c.Severs(from, to) && !isSpared(from, to) })
 		}
 	}
 	n.cuts = now
+}
+
+// cutOf returns the step that has cut a link, or 0.
+func (n *network) cutOf(on link) int {
+	for _, c := range n.cuts {
+		if c.Severs(on.from, on.to) {
+			return c.step
+		}
+	}
+	return 0
+}
+
+// remove records the loss of one message of a queue.
+func (n *network) remove(on link, f *flight, step int) {
+	n.all[f.index].Gone = step
+	for id, open := range n.open[on] { //tidy:unordered only one has it
+		n.open[on][id] = slices.DeleteFunc(open, func(other *flight) bool { return other == f })
+	}
 }
 
 // end returns all messages, after the last step.
 func (n *network) end() []story.Message {
 	for i, m := range n.all {
 		for _, c := range n.cuts {
-			if m.IsUndelivered() && c.Severs(m.From, m.To) {
+			if m.IsUndelivered() && m.Broken == 0 && c.Severs(m.From, m.To) {
 				n.all[i].Held = c.step
 			}
 		}

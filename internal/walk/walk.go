@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/audit"
-	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
@@ -129,6 +128,8 @@ type walker struct {
 	stepper *stepper.Stepper
 	effects []effect      // of all moves whose handlers return
 	end     stepper.State // zero if the last handler panics
+
+	followsEnds bool // see call.HasEnds
 }
 
 // effect is the effect of a move.
@@ -149,7 +150,7 @@ func tell(words Words, o trace.Outcome, failure stepper.Failure, loopFrom *int) 
 	if o.Start.IsZero() {
 		return s
 	}
-	w := &walker{Words: words, stepper: o.Stepper, end: o.Start}
+	w := &walker{Words: words, stepper: o.Stepper, end: o.Start, followsEnds: call.HasEnds(o.Stepper.System())}
 	s.Start = &story.Step{State: o.Stepper.Label(o.Start), Updates: w.updates(stepper.State{}, o.Start)}
 	messages := newNetwork(sys.Network)
 	var first []Sent
@@ -161,6 +162,7 @@ func tell(words Words, o trace.Outcome, failure stepper.Failure, loopFrom *int) 
 		s.Steps = append(s.Steps, w.step(choice, messages))
 	}
 	s.Messages = messages.end()
+	w.addUnaware(s)
 	w.addLabelled(s)
 	w.explain(s)
 	return s
@@ -171,7 +173,7 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 	s, m, at, number := w.stepper, choice.Move, w.end, len(w.effects)+1
 	step, labels := w.StepOf(m), trace.StepOf(s, choice)
 	step.Label, step.State = labels.Text(), labels.State
-	if m.Kind.OfMessage() && !connection.IsSignal(m.Body) {
+	if m.Kind.OfMessage() && !isOfConnection(m) {
 		messages.apply(m.Kind, w.SentOf(messageOf(m)), &step, number)
 		ofSender := w.wordsAfter(step.Sent)
 		received := ofSender.SentOf(messageOf(m))
@@ -181,7 +183,9 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 			step.Details = []string{"message: " + received.Text}
 		}
 	}
-	messages.lose(number, func(from, to model.ID) bool { return m.Kind.Fate(w.sys.Network).Loses(m, from, to) })
+	messages.lose(number, func(from, to model.ID) bool {
+		return !w.hasEnds(from, to) && m.Kind.Fate(w.sys.Network).Loses(m, from, to)
+	})
 	w.end = choice.Next
 	if choice.Next.IsZero() {
 		does := "panics"
@@ -217,8 +221,8 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 	slices.Sort(step.Sends)
 	step.Sends = slices.Compact(step.Sends)
 	messages.send(added, inOrder, number)
-	messages.cut(s.Cuts(choice.Next), number)
-	w.loseUnconnected(messages)
+	messages.cut(s.Cuts(choice.Next), number, w.hasEnds)
+	w.settleConnections(messages)
 	return step
 }
 

@@ -52,6 +52,7 @@ func Faults() []command.Flag {
 	}
 	return append(flags,
 		command.Flag{Name: "max-timeouts", Category: faultCategory, Value: "K", Doc: "at most K timeouts, over all agents; unlimited: any number (default: set by the algorithm, or any number)"},
+		command.Flag{Name: "max-behind", Category: faultCategory, Value: "K", Doc: "on tcp, an agent is at most K broken connections behind its peer; 0: a connection breaks at both ends at once (default: no limit if the budgets bound the breaks, and otherwise 2)"},
 		command.Flag{Name: "timers-last", Category: faultCategory, Doc: "a timer expires only when no message can be delivered: the usual assumption for liveness, which hides errors that need a late message"},
 	)
 }
@@ -246,6 +247,9 @@ func setFaults(c *command.Call, sys *model.System) {
 		case c.IsSet("from") && alone.Check() != nil:
 			delete(sys.Budgets, b) // the fault cannot happen in the setting of the trace
 		}
+	}
+	if c.IsSet("max-behind") {
+		sys.MaxBehind = new(Number(c, "max-behind", 0, math.MaxInt32, 0))
 	}
 	sys.SlowRestarts = c.Bool("slow-restarts") || sys.SlowRestarts
 	if _, losesPower := sys.Budgets[model.PowerFailures]; c.Bool("slow-restarts") && len(sys.Restart)+len(sys.Upgrade) == 0 && !losesPower {

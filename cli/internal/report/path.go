@@ -38,7 +38,7 @@ func writeStory(p *terminal.Page, told *story.Story) {
 // writeMoves writes the steps of a story, one per line, or with --verbose all their effects.
 func writeMoves(p *terminal.Page, s *story.Story) {
 	if p.Verbose {
-		writeEveryChange(p, s)
+		writeEveryChange(p, s.Visible())
 		return
 	}
 	for _, line := range rowsOf(p, s) {
@@ -71,7 +71,7 @@ func writeEveryChange(p *terminal.Page, s *story.Story) {
 			p.Line("     %s", story.Loop)
 		}
 		p.Line("%3d  %s", i+1, strings.TrimSpace(p.Paint(terminal.Bold, step.Label)+"  "+step.State))
-		if step.Repeats > 0 || step.Overtaken > 0 {
+		if step.Repeats > 0 || step.Overtaken > 0 || step.Broken > 0 || step.Unaware != nil {
 			p.Line("       %s", p.Paint(terminal.Red, s.Remark(i)))
 		}
 		for _, text := range step.Details {

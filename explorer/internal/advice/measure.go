@@ -129,6 +129,7 @@ func (g *gauge) readCopies(f *global.State) {
 			g.net = g.sys.Queues[i].AppendMessages(g.net[:0], f.Component(g.sys.QueuesAt()+i))
 			g.list = g.net.List(g.list)
 		}
+		g.list = slices.DeleteFunc(g.list, g.sys.IsSignal)
 		slices.Sort(g.list)
 		g.net = g.net[:0].AppendList(g.list)
 		net = g.net

@@ -87,7 +87,8 @@ func Order(s global.System, p global.Path, barriers ...int) []int {
 			needs, broken = 1<<i-1, 1<<i
 		}
 		maps.DeleteFunc(sent, func(message int, _ []int) bool {
-			return message >= 0 && s.Loses(m.Agent, m.Message, &m.Transition, s.Messages[message].From, s.Messages[message].To)
+			e := &s.Messages[message]
+			return !s.Connections.HasQueue(e.Queue) && s.Loses(m.Agent, m.Message, &m.Transition, e.From, e.To)
 		})
 		for _, b := range barriers {
 			if i >= b {

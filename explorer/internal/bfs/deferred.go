@@ -177,7 +177,9 @@ func (r *resolver) resolveState(k store.Key) (err error) {
 		}
 	}
 	for ; len(s.Sys.Queues) > 0 && r.made < len(r.moves); r.made++ {
-		if m := &r.moves[r.made]; len(m.Sent) == 0 && m.Fate != model.Doubles {
+		m := &r.moves[r.made]
+		addsMarks := s.Sys.Connections != nil && m.CanBreak()
+		if len(m.Sent) == 0 && m.Fate != model.Doubles && !addsMarks {
 			continue // the rest of a queue has a number already
 		}
 		if s.Sys.IsPaused() {

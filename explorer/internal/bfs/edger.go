@@ -68,7 +68,7 @@ func (e *edger) list(n uint32, k store.Key, edges []edge) (_ []edge, known bool)
 	}
 	e.s.UnpackFields(k, &e.state)
 	isBusy := func(m store.Move) bool { return m.Arrives() && m.Leaves }
-	if !slices.ContainsFunc(e.moves.List, isBusy) && !global.EnvironmentOf(e.s.Sys).HoldsMessages(e.state) {
+	if !slices.ContainsFunc(e.moves.List, isBusy) && !global.EnvironmentOf(e.s.Sys).HoldsTimers(e.state) {
 		return edges, known
 	}
 	e.postponed = global.EnvironmentOf(e.s.Sys).PostponedInto(e.postponed, e.state)

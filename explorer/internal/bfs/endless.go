@@ -62,8 +62,8 @@ func (s *states) canPile() bool {
 func (s *states) surplus(f *global.State) int {
 	n := f.Net.Total() - len(f.Net)
 	for i := range s.Sys.Queues {
-		content := f.Component(s.Sys.QueuesAt() + i)
-		n += max(0, int(s.Sys.Queues[i].Contents[content].Len)-1)
+		content := &s.Sys.Queues[i].Contents[f.Component(s.Sys.QueuesAt()+i)]
+		n += max(0, int(content.Len-content.Marks)-1)
 	}
 	return n
 }

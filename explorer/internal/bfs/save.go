@@ -55,7 +55,16 @@ type Header struct {
 }
 
 // revision is raised whenever caulk itself gives some unchanged systems other states or moves.
-const revision = 2
+const revision = 3
+
+// MaxBehind returns that of the system of the checkpoint. Up to revision 2, a connection broke at both
+// ends at once.
+func (h *Header) MaxBehind() *int {
+	if h.Revision < 3 {
+		return new(0)
+	}
+	return h.Setting.MaxBehind
+}
 
 func (b *base) header() Header {
 	return Header{

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/internal/agent/tcp"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -34,18 +35,24 @@ func (s Environment) ActiveCuts(f State) []model.Cut {
 	return s.Env.ActiveCuts(s.slots(f))
 }
 
+// wires returns the parts of a state that connections read.
+func (s Environment) wires(f State) local.Wires {
+	return local.Wires{Slots: s.slots(f), States: f.Agents, Contents: f.Extra[min(len(f.Extra), s.QueuesAt()):]}
+}
+
 // IsSevered reports whether the link of a message is cut in a state.
 func (s Environment) IsSevered(f State, m uint32) bool {
 	return s.Env != nil && s.Env.Severs(s.slots(f), s.Messages[m].From, s.Messages[m].To)
 }
 
-// LoseSevered removes the messages on cut links, unless the network retransmits them.
+// LoseSevered removes the messages on cut links, unless the network retransmits them, or they are on
+// a connection.
 func (s Environment) LoseSevered(f *State) {
 	if !s.Env.Loses {
 		return
 	}
 	for i, q := range s.Queues {
-		if at := s.QueuesAt() + i; at < len(f.Extra) && s.Env.Severs(s.slots(*f), q.From, q.To) {
+		if at := s.QueuesAt() + i; at < len(f.Extra) && !s.Connections.HasQueue(i) && s.Env.Severs(s.slots(*f), q.From, q.To) {
 			f.Extra[at] = 0
 		}
 	}
@@ -74,12 +81,12 @@ func (s Environment) TimersHeldBack(f State) (held []Move) {
 }
 
 // timersWait reports whether timers expire last, and one of the moves of a state is a delivery that
-// leads to another state, or a message waits behind a notice.
+// leads to another state, or a message waits behind a break.
 func (s Environment) timersWait(f State, moves []Move) bool {
 	if !s.Model.TimersLast {
 		return false
 	}
-	return s.HoldsMessages(f) || slices.ContainsFunc(moves, func(m Move) bool {
+	return s.HoldsTimers(f) || slices.ContainsFunc(moves, func(m Move) bool {
 		return m.Arrives() && (m.Next != f.Agents[m.Agent] || !s.After(f, m).Equal(f))
 	})
 }
@@ -149,25 +156,40 @@ func (s Environment) apply(f *State, m Move) {
 	if m.Kind == model.Partition {
 		s.LoseSevered(f)
 	}
-	if s.Connections != nil {
-		s.Connections.Apply(s.slots(*f), f.Agents, m, func(queue int) {
-			if at := s.QueuesAt() + queue; at < len(f.Extra) {
-				f.Extra[at] = 0
-			}
-		})
+	if s.Connections != nil && tcp.CanChange(m.Kind) {
+		last := s.QueuesAt() + len(s.Connections.Ends) - 1
+		f.SetComponent(last, f.Component(last))
+		inboxes := local.Inboxes{Wires: s.wires(*f)}
+		inboxes.Apply(s.Connections, m)
 	}
+}
+
+// permits reports whether the state of its connection allows a move.
+func (s Environment) permits(f State, m Move) bool {
+	if s.Connections == nil || !tcp.CanForbid(m.Kind) {
+		return true
+	}
+	wires := s.wires(f)
+	return s.Connections.Permits(m.Kind, m.Message, &wires)
 }
 
 // losesSent reports whether a message is lost as soon as the move to a state sends it.
 func (s Environment) losesSent(f State, m uint32) bool {
 	isCutOff := s.Env.Loses && s.IsSevered(f, m)
-	isUnconnected := s.Connections != nil && s.Connections.LosesSent(s.slots(f), f.Agents, m)
-	return isCutOff || isUnconnected
+	if isCutOff || s.Connections == nil {
+		return isCutOff
+	}
+	wires := s.wires(f)
+	return s.Connections.LosesSent(m, &wires)
 }
 
-// HoldsMessages is local.Connections.HoldsMessages for a state of any system.
-func (s Environment) HoldsMessages(f State) bool {
-	return s.Connections != nil && s.Connections.HoldsMessages(s.Deliverable(nil, f))
+// HoldsTimers is local.Connections.HoldsTimers for a state of any system.
+func (s Environment) HoldsTimers(f State) bool {
+	if s.Connections == nil {
+		return false
+	}
+	wires := s.wires(f)
+	return s.Connections.HoldsTimers(&wires)
 }
 
 // IsBarrier reports whether the environment makes a move depend on the moves of all agents, or these on it.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/internal/agent/tcp"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -78,9 +79,12 @@ func (f *Fairness) addMessages(s System, w *call.Watch) error {
 			byDefault = s.Messages[m].Queue
 		}
 		name := local.MoveName{Message: m}
-		if s.IsSignal(uint32(m)) { // its other moves are faults
+		if s.IsSignal(uint32(m)) { // all moves by which an end notices a break are one class
 			name.Kind = model.Notice
 			byDefault = [2]any{model.Notice, byDefault}
+			if !tcp.IsFair(s.Connections.SignalOf(uint32(m))) {
+				byDefault = nil
+			}
 		}
 		classes, err := f.classes(s, w, name.Move(), byDefault)
 		if err != nil {

@@ -87,6 +87,9 @@ func (s System) ModelMove(m Move) model.Move {
 func (l *Labels) Step(m Move) trace.Step {
 	move := l.sys.ModelMove(m)
 	step := trace.Step{Move: move.Name(), Label: l.Move(m), From: move.From, To: move.To}
+	if c := l.sys.Connections; c != nil && m.CanBreak() {
+		step.MaxBehind = c.Rules.Limit
+	}
 	if m.Message >= l.sys.Signals {
 		step.Body = canonical.Format(move.Body)
 	}

@@ -155,12 +155,12 @@ func (s System) AppendUnknown(inputs []local.Input, f State) []local.Input {
 	return inputs
 }
 
-// possible returns the moves that the budgets permit, and computes the observer's reactions to
-// them.
+// possible returns the moves that the budgets and the connections permit, and computes the
+// observer's reactions to them.
 func (s System) possible(f State, list []Move) ([]Move, error) {
 	possible := list[:0]
 	for _, m := range list {
-		if !Affords(f, m.Spends) {
+		if !Affords(f, m.Spends) || !EnvironmentOf(s).permits(f, m) {
 			continue
 		}
 		if m.Fails {
@@ -229,6 +229,9 @@ func (s System) Make(g *State, m Move) {
 
 // take removes one copy of a message from the network, or the first message of its queue.
 func (s System) take(f *State, m uint32) {
+	if s.IsSignal(m) {
+		return
+	}
 	if s.Model.Network.Ordered() {
 		q := s.Messages[m].Queue
 		at := s.QueuesAt() + q
@@ -238,10 +241,11 @@ func (s System) take(f *State, m uint32) {
 	f.Net = f.Net.Take(m)
 }
 
-// lose removes the messages that a move loses.
+// lose removes the messages that a move loses, except those on connections.
 func (s System) lose(f *State, by Move) {
 	for i, q := range s.Queues {
-		if at := s.QueuesAt() + i; at < len(f.Extra) && s.Loses(by.Agent, by.Message, &by.Transition, q.From, q.To) {
+		at := s.QueuesAt() + i
+		if at < len(f.Extra) && !s.Connections.HasQueue(i) && s.Loses(by.Agent, by.Message, &by.Transition, q.From, q.To) {
 			f.Extra[at] = 0
 		}
 	}
@@ -297,11 +301,12 @@ func (s System) Deliverable(buffer []uint32, f State) []uint32 {
 			heads = append(heads, s.Queues[q].Contents[content].First)
 		}
 	}
-	if s.Env != nil {
+	switch {
+	case s.Connections != nil: // on tcp, a cut has lost all messages that it would block
+		wires := EnvironmentOf(s).wires(f)
+		heads = s.Connections.WithSignals(heads, &wires)
+	case s.Env != nil:
 		heads = slices.DeleteFunc(heads, func(m uint32) bool { return EnvironmentOf(s).IsSevered(f, m) })
-	}
-	if s.Connections != nil {
-		heads = s.Connections.WithSignals(heads, EnvironmentOf(s).slots(f), f.Agents)
 	}
 	if len(s.Queues) > 0 {
 		slices.Sort(heads)
@@ -309,7 +314,7 @@ func (s System) Deliverable(buffer []uint32, f State) []uint32 {
 	return heads
 }
 
-// appendQueued appends the messages in a queue, the next one first.
+// appendQueued appends the messages and marks in a queue, the next one first.
 func appendQueued(s System, to stateset.Network, f State, queue int) stateset.Network {
 	return s.Queues[queue].AppendMessages(to, f.Component(s.QueuesAt()+queue))
 }
@@ -319,6 +324,9 @@ func (s System) Network(f State) stateset.Network {
 	all := slices.Clone(f.Net)
 	for q := range s.Queues {
 		all = appendQueued(s, all, f, q)
+	}
+	if s.Connections != nil {
+		all = all.Without(s.IsSignal)
 	}
 	return all
 }

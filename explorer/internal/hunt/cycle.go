@@ -174,7 +174,7 @@ func (t *trial) postponedAt(f *global.State, edges []global.Move) []global.Move 
 	if !t.Sys.Model.TimersLast {
 		return nil
 	}
-	if !slices.ContainsFunc(edges, isBusy) && !env.HoldsMessages(*f) {
+	if !slices.ContainsFunc(edges, isBusy) && !env.HoldsTimers(*f) {
 		return nil
 	}
 	return env.Postponed(*f)

@@ -6,6 +6,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -96,6 +97,12 @@ func (h *hunter) follow(p *position, script Script) error {
 		next := -1
 		for ; next < 0 && len(cues) > 0; cues = cues[1:] {
 			next = slices.IndexFunc(all, func(m global.Move) bool { return cues[0].names(h.Sys, m) })
+			if script.lacksEnds {
+				if first := h.reconnectBefore(all, next, cues); first >= 0 {
+					next = first
+					break // the cue stays for the next state
+				}
+			}
 			if next >= 0 || !script.clearsWay {
 				continue
 			}
@@ -114,6 +121,29 @@ func (h *hunter) follow(p *position, script Script) error {
 		}
 	}
 	return h.poll()
+}
+
+// reconnectBefore returns the index of a reconnect that the first of some cues needs, or -1: its agent
+// would wait for a message, or send one, on a broken connection. named is the index of the cue's own
+// move, or -1. An agent stays on a connection whose next message a cue delivers.
+func (h *hunter) reconnectBefore(all []global.Move, named int, cues []cue) int {
+	return slices.IndexFunc(all, func(m global.Move) bool {
+		if m.Kind != model.Reconnect || m.Agent != cues[0].agent || h.Sys.Connections.SignalOf(uint32(m.Message)) != connection.Leave {
+			return false
+		}
+		peer := h.Sys.Messages[m.Message].From
+		if named < 0 && (cues[0].kind != model.Deliver || cues[0].from != peer && cues[0].from != 0) {
+			return false
+		}
+		if named >= 0 && !slices.ContainsFunc(all[named].Sent, func(sent uint32) bool { return h.Sys.Messages[sent].To == peer }) {
+			return false
+		}
+		isAwaited := func(other global.Move) bool {
+			isOnLink := other.Kind == model.Deliver && other.Agent == m.Agent && h.Sys.Messages[other.Message].From == peer
+			return isOnLink && slices.ContainsFunc(cues, func(c cue) bool { return c.names(h.Sys, other) })
+		}
+		return !slices.ContainsFunc(all, isAwaited)
+	})
 }
 
 // canBlock reports whether a move delivers a message that the move of a cue may be waiting for: one

@@ -101,7 +101,7 @@ func (x *mover) isBusy(f *global.State) (bool, error) {
 			return true, err
 		}
 	}
-	return global.EnvironmentOf(x.s.Sys).HoldsMessages(*f), nil
+	return global.EnvironmentOf(x.s.Sys).HoldsTimers(*f), nil
 }
 
 // isAtEnd reports whether only faults lead to other states.

@@ -6,6 +6,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
@@ -18,6 +19,7 @@ type Script struct {
 	property string          // of the lasso
 	lasso    *property.Lasso // nil for a finite path
 
+	lacksEnds   bool // its search had no late ends, so Follow must add the reconnects
 	clearsWay   bool // see ClearingWay
 	endsOnCycle bool // see EndingOnCycle
 }
@@ -32,7 +34,7 @@ func (s Script) EndingOnCycle(property string) Script {
 // ClearingWay returns a script for which Follow first delivers the messages that keep a move from
 // happening. A path on a set leaves out those that it does not need.
 func (s Script) ClearingWay() Script {
-	s.clearsWay = true
+	s.clearsWay, s.lacksEnds = true, true
 	return s
 }
 
@@ -110,7 +112,7 @@ func ScriptOfPanic(s *search.Search) Script {
 // ScriptOfPath returns a finite path of a search. Its Start can be missing.
 func ScriptOfPath(s *search.Search, path global.Path) Script {
 	script := Script{start: max(0, slices.IndexFunc(global.Distinct(s.Starts), path.Start.Equal))}
-	script.roles = rolesOf(s.Sys.Model)
+	script.roles, script.lacksEnds = rolesOf(s.Sys.Model), !call.HasLateEnds(s.Sys.Model)
 	for _, m := range path.Moves {
 		c := cueOf(s.Sys, m)
 		c.like, c.label = likenessOf(s.Sys, m), s.Sys.ModelMove(m).Label()

@@ -4,61 +4,90 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/internal/agent/tcp"
 	"github.com/caulk-go/caulk/model"
 )
 
-// Connections contains the rules of model.Break. It is a part of the Environment, with one slot for
-// each End: 1 while a notice waits there, and otherwise 0.
+// Connections applies the rules of package tcp to the numbers of a state. It is a part of the
+// Environment. The queues of its ends are the first of the table.
 //
 // Its signals are messages of the table, so a handler is called for a notice only in the states in
-// which one waits. Its methods take the slots of the Environment, and the local states of all agents.
+// which one waits. The mark of a break is the signal Leave in the queue. But with the limit 0, where
+// a mark is always the first of its queue, it is a slot: that is the layout of stored checkpoints.
 type Connections struct {
-	Ends []End
+	Ends  []End
+	Rules tcp.Rules
 
 	table   *Table
-	indexes [][]int // by agent and peer: the index in Ends; nil for an agent that is never told
+	indexes []int // by agent and peer: 1 plus the index in Ends, or 0
+	byQueue []*End
 }
 
 // End is an agent's end of its connection to a peer. Both are indexes.
 type End struct {
 	Agent, Peer int
-	Slot        int
+	Slot        int  // or NoSlot
+	IsWatched   bool // see tcp.End.Permits
 
-	in, out int // the queues
-	signals [connection.Signals]uint32
+	in      int      // the queue
+	signals []uint32 // by connection.Signal, as far as the end can have them
 }
 
-// newConnections adds its slots to those of an environment.
+// NoSlot is the Slot of an end whose marks are in its queue, or that has none.
+const NoSlot = -1
+
+// Wires are the parts of a state that connections read and change.
+type Wires struct {
+	Slots    []uint32 // of the Environment
+	States   []uint32 // of the agents
+	Contents []uint32 // of the queues; missing ones are empty, but Apply needs those of all Ends
+}
+
+func (w *Wires) content(queue int) uint32 {
+	if queue < len(w.Contents) {
+		return w.Contents[queue]
+	}
+	return 0
+}
+
+// newConnections adds its slots to those of an environment. The ends of listeners come first.
 func newConnections(t *Table, env *Environment) *Connections {
-	c := &Connections{table: t, indexes: make([][]int, len(t.Agents))}
-	for agent := range t.Agents {
-		if !model.Notice.Concerns(t.Model, model.ID(agent+1)) {
-			continue
-		}
-		for peer := range t.Agents {
-			c.indexes[agent] = append(c.indexes[agent], len(c.Ends))
-			if peer != agent {
-				c.Ends = append(c.Ends, End{Agent: agent, Peer: peer, Slot: len(env.Limits)})
+	n := len(t.Agents)
+	c := &Connections{Rules: tcp.RulesOf(t.Model), table: t, indexes: make([]int, n*n)}
+	listens := func(agent int) bool { return model.Notice.Concerns(t.Model, model.ID(agent+1)) }
+	for _, ofListeners := range []bool{true, false} {
+		for i := range c.indexes {
+			e := End{Agent: i / n, Peer: i % n, Slot: NoSlot, IsWatched: listens(i/n) || listens(i%n)}
+			if e.Agent == e.Peer || listens(e.Agent) != ofListeners || !e.IsWatched && c.Rules.Limit == 0 {
+				continue
+			}
+			switch {
+			case c.Rules.Limit > 0:
+				e.signals = make([]uint32, connection.Signals)
+			case ofListeners:
+				e.signals, e.Slot = make([]uint32, connection.Leave), len(env.Limits)
 				env.Limits = append(env.Limits, 1)
 			}
+			c.Ends = append(c.Ends, e)
+			c.indexes[i] = len(c.Ends)
 		}
 	}
 	return c
 }
 
-func (e *End) ids() (agent, peer model.ID) { return model.ID(e.Agent + 1), model.ID(e.Peer + 1) }
-
-// Signal returns the message of a signal to the end.
-func (e *End) Signal(s connection.Signal) uint32 { return e.signals[s] }
+// IDs returns the agent and the peer.
+func (e *End) IDs() (agent, peer model.ID) { return model.ID(e.Agent + 1), model.ID(e.Peer + 1) }
 
 // learnSignals gives numbers to all signals, before any message has one.
 func (c *Connections) learnSignals() (err error) {
 	t := c.table
+	c.byQueue = make([]*End, len(c.Ends))
 	for i := range c.Ends {
 		e := &c.Ends[i]
-		agent, peer := e.ids()
+		agent, peer := e.IDs()
 		e.in = t.queueBetween(ends{peer, agent})
-		e.out = t.queueBetween(ends{agent, peer})
+		t.queueBetween(ends{agent, peer})
+		c.byQueue[e.in] = e
 		for s := range e.signals {
 			e.signals[s], err = t.learn(t.Caller.Signal(peer, agent, connection.Signal(s)))
 			if err != nil {
@@ -73,127 +102,128 @@ func (c *Connections) learnSignals() (err error) {
 // IsSignal reports whether a message of the table is a connection.Signal.
 func (t *Table) IsSignal(message uint32) bool { return int(message) < t.Signals }
 
-// EndOf returns the end of an agent, or nil if that agent is never told of this peer.
+// SignalOf returns which signal a message is.
+func (c *Connections) SignalOf(message uint32) connection.Signal {
+	return connection.Signal(message - c.byQueue[c.table.QueueOf[message]].signals[0])
+}
+
+// HasQueue reports whether a queue is the inbox of an end. Only Apply then loses its messages, and
+// no cut blocks them. c can be nil.
+func (c *Connections) HasQueue(queue int) bool { return c != nil && queue < len(c.Ends) }
+
+// EndOf returns the end of an agent, or nil if it has none for this peer.
 func (c *Connections) EndOf(agent, peer int) *End {
-	if c.indexes[agent] == nil || agent == peer {
-		return nil
+	if i := c.indexes[agent*len(c.table.Agents)+peer]; i > 0 {
+		return &c.Ends[i-1]
 	}
-	return &c.Ends[c.indexes[agent][peer]]
+	return nil
 }
 
-func (c *Connections) state(states []uint32, agent int) *State {
-	return &c.table.Agents[agent].States[states[agent]]
+// Process returns what the rules of connections need to know about the state.
+func (s *State) Process() tcp.Process { return tcp.Process{Runs: s.Runs(), Listens: s.Listens} }
+
+func (c *Connections) sidesOf(e *End, w *Wires) tcp.Sides {
+	t := c.table
+	agent, peer := e.IDs()
+	return tcp.Sides{
+		Own: t.Agents[e.Agent].States[w.States[e.Agent]].Process(), Peer: t.Agents[e.Peer].States[w.States[e.Peer]].Process(),
+		IsCut: t.Env.Severs(w.Slots, agent, peer) || t.Env.Severs(w.Slots, peer, agent),
+	}
 }
 
-// isUp reports whether an end has a connection on which its agent can send.
-func (c *Connections) isUp(e *End, slots, states []uint32) bool {
-	return slots[e.Slot] == 0 && c.reaches(e, slots, states)
+func (c *Connections) behind(e *End, w *Wires) int {
+	if e.Slot != NoSlot {
+		return int(w.Slots[e.Slot])
+	}
+	return int(c.table.Queues[e.in].Contents[w.content(e.in)].Marks)
 }
 
-func (c *Connections) reaches(e *End, slots, states []uint32) bool {
-	agent, peer := e.ids()
-	isCut := c.table.Env.Severs(slots, agent, peer) || c.table.Env.Severs(slots, peer, agent)
-	return !isCut && c.state(states, e.Peer).Runs()
+func (c *Connections) stateOf(e *End, w *Wires) tcp.End {
+	number := w.content(e.in)
+	content := &c.table.Queues[e.in].Contents[number]
+	isHeld := e.Slot != NoSlot && w.Slots[e.Slot] != 0
+	hasNext := number != 0 && !isHeld && !c.table.IsSignal(content.First)
+	return tcp.End{Sides: c.sidesOf(e, w), Behind: c.behind(e, w), HasNext: hasNext, HasLatest: number != content.broken}
 }
 
-// WithSignals takes the first message of each queue, and returns all that can have moves. It modifies
-// its argument.
-func (c *Connections) WithSignals(heads, slots, states []uint32) []uint32 {
-	count := len(heads)
+// WithSignals takes the first element of each queue, and returns all messages that can have moves.
+// It modifies its argument.
+func (c *Connections) WithSignals(heads []uint32, w *Wires) []uint32 {
+	heads = slices.DeleteFunc(heads, c.table.IsSignal)
 	for i := range c.Ends {
 		e := &c.Ends[i]
-		first := slices.IndexFunc(heads[:count], func(m uint32) bool { return int(c.table.QueueOf[m]) == e.in })
-		switch {
-		case slots[e.Slot] != 0:
-			heads = append(heads, e.signals[connection.Notice])
-			if first >= 0 {
-				heads[first] = e.signals[connection.Held]
-			}
-		case first < 0 && c.state(states, e.Agent).Listens && c.isUp(e, slots, states):
-			heads = append(heads, e.signals[connection.Idle])
+		behind := c.behind(e, w)
+		if behind == 0 && !c.table.Agents[e.Agent].States[w.States[e.Agent]].Listens {
+			continue // this is most ends of most states
 		}
+		if behind > 0 && e.Slot != NoSlot {
+			heads = slices.DeleteFunc(heads, func(m uint32) bool { return int(c.table.QueueOf[m]) == e.in })
+		}
+		heads = c.AppendSignals(heads, e, c.stateOf(e, w))
 	}
 	return heads
 }
 
-// HoldsMessages reports whether, by a result of WithSignals, a message waits behind a notice. Timers
-// that expire last wait for that message, although they wait for no notice. If the agent can refuse
-// messages, nothing says yet that this one can be delivered.
-func (c *Connections) HoldsMessages(heads []uint32) bool {
-	return slices.ContainsFunc(c.Ends, func(e End) bool {
-		return slices.Contains(heads, e.signals[connection.Held]) && !c.table.Model.Agents[e.Agent].CanRefuse()
-	})
+// AppendSignals appends the signals that an end has in a state.
+func (c *Connections) AppendSignals(to []uint32, e *End, state tcp.End) []uint32 {
+	for s, message := range e.signals {
+		if c.Rules.Has(state, connection.Signal(s)) {
+			to = append(to, message)
+		}
+	}
+	return to
+}
+
+// HoldsTimers reports whether timers that expire last wait for a message behind a break.
+func (c *Connections) HoldsTimers(w *Wires) bool {
+	for i := range c.Ends {
+		e := &c.Ends[i]
+		if c.behind(e, w) > 0 && c.stateOf(e, w).HoldsTimers(c.table.Model.Agents[e.Agent].CanRefuse()) {
+			return true
+		}
+	}
+	return false
+}
+
+// Permits is tcp.End.Permits for a move with a result of WithSignals.
+func (c *Connections) Permits(k model.MoveKind, message int, w *Wires) bool {
+	if !tcp.CanForbid(k) || !c.HasQueue(int(c.table.QueueOf[message])) {
+		return true
+	}
+	e := c.byQueue[c.table.QueueOf[message]]
+	return c.stateOf(e, w).Permits(k, c.table.IsSignal(uint32(message)), e.IsWatched)
 }
 
 // CanBreak reports whether a move with this effect breaks connections.
 func (e *Effect) CanBreak() bool { return e.Fault || e.Kind == model.Recover }
 
-// Apply changes the notices as a move does, and calls lose for each queue whose messages a break
-// loses. states are those after the move.
-func (c *Connections) Apply(slots, states []uint32, m Move, lose func(queue int)) {
-	if m.Kind == model.Notice {
-		slots[c.EndOf(m.Agent, int(c.table.Messages[m.Message].From-1)).Slot] = 0
-	}
-	if !m.CanBreak() {
-		return
-	}
-	for i := range c.Ends {
-		e := &c.Ends[i]
-		if c.Breaks(m, e) && c.state(states, e.Agent).Listens {
-			slots[e.Slot] = 1
-			lose(e.in)
-			lose(e.out)
-		}
-		if e.Agent != m.Agent || !m.ReplacesProcess() {
-			continue
-		}
-		dialsInVain := c.state(states, e.Agent).Listens && !c.reaches(e, slots, states)
-		if !dialsInVain {
-			slots[e.Slot] = 0
-		}
-	}
-}
-
 // ReplacesProcess reports whether a move ends the process of its agent, or begins a new one.
 func (e *Effect) ReplacesProcess() bool { return e.Fate == model.BreaksAll || e.Kind == model.Recover }
 
-// Breaks reports whether a move that CanBreak breaks the connection of an end.
-func (c *Connections) Breaks(m Move, e *End) bool {
-	switch {
-	case m.Kind.Global():
-		cut := c.table.Env.cuts[m.Cut-1]
-		agent, peer := e.ids()
-		return cut.Severs(agent, peer) || cut.Severs(peer, agent)
-	case m.ReplacesProcess():
-		return m.Agent == e.Agent || m.Agent == e.Peer
+// MoveOf returns the part of a move that matters to connections.
+func (c *Connections) MoveOf(m Move) tcp.Move {
+	move := tcp.Move{Kind: m.Kind, From: model.ID(m.Agent + 1), To: model.ID(m.Agent + 1)}
+	if m.Message >= 0 {
+		move.From = c.table.Messages[m.Message].From
 	}
-	queue := c.table.Messages[m.Message].Queue // it is a drop or a disconnect
-	return queue == e.in || queue == e.out
+	if m.Kind == model.Reconnect {
+		move.Signal = c.SignalOf(uint32(m.Message))
+	}
+	if m.Cut != 0 {
+		move.Cut = &c.table.Env.cuts[m.Cut-1]
+	}
+	return move
 }
 
-// LosesSent reports whether a message is lost because its sender has no connection. The slots and
-// the states are those after the move that sends it.
-func (c *Connections) LosesSent(slots, states []uint32, message uint32) bool {
+// LosesSent reports whether a message is lost because its sender has no connection. The wires are
+// those after the move that sends it.
+func (c *Connections) LosesSent(message uint32, w *Wires) bool {
 	m := &c.table.Messages[message]
 	e := c.EndOf(int(m.From-1), int(m.To-1))
-	return e != nil && c.state(states, e.Agent).Listens && !c.isUp(e, slots, states)
+	return e != nil && !c.sidesOf(e, w).CanSend(c.behind(e, w))
 }
 
-// KnownNotices calls f for each known move that tells an agent of a break.
-func (t *Table) KnownNotices(f func(agent, peer model.ID, hasEffect bool)) {
-	for a := range t.Agents {
-		for state := range t.Agents[a].States {
-			t.Agents[a].States[state].Received(func(message uint32, moves []Transition) {
-				for i := range moves {
-					tr := &moves[i]
-					if tr.Kind != model.Notice {
-						continue
-					}
-					isSeen := tr.Number != Unseen
-					hasEffect := tr.Next != uint32(state) || len(tr.Sent) > 0 || tr.Timing.Started != 0 || isSeen
-					f(model.ID(a+1), t.Messages[message].From, hasEffect)
-				}
-			})
-		}
-	}
+// HasNoticed reports whether a move is known that tells an agent of a break.
+func (t *Table) HasNoticed() bool {
+	return t.Connections != nil && t.anyReceived(func(_ uint32, tr *Transition) bool { return tr.Kind == model.Notice })
 }

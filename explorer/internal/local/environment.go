@@ -48,7 +48,7 @@ func (n Needs) Of(conditions []model.Budget) (some []model.Budget) {
 func newEnvironment(t *Table) *Environment {
 	sys := t.Model
 	e := &Environment{Loses: !sys.Network.Retransmits(), cuts: sys.AllCuts(), drift: uint32(sys.Drift), timersLast: sys.TimersLast}
-	if len(e.cuts) == 0 && !sys.TimersLast && !sys.HasCountdowns() && !call.HasNotices(sys) {
+	if len(e.cuts) == 0 && !sys.TimersLast && !sys.HasCountdowns() && !call.HasEnds(sys) {
 		return nil
 	}
 	e.overlap = min(sys.Budgets[model.Partitions], len(e.cuts))
@@ -63,7 +63,7 @@ func newEnvironment(t *Table) *Environment {
 		most = max(most, len(countdowns))
 	}
 	e.first = append(e.first, len(e.Limits))
-	if call.HasNotices(sys) {
+	if call.HasEnds(sys) {
 		t.Connections = newConnections(t, e)
 	}
 

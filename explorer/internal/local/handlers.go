@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unsafe"
 
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -20,6 +21,10 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 	}
 	var moves []Transition
 	for _, k := range t.Agents[agent].messageKinds {
+		isOfReconnect := t.IsSignal(message) && t.Connections.SignalOf(message) >= connection.Leave
+		if isOfReconnect != (k == model.Reconnect) { // it has no outcome, and finding that out would copy the state
+			continue
+		}
 		t.Last = MoveName{Agent: agent, Message: int(message), Kind: k}
 		outcomes, found, err := t.outcomes(k, Input{int32(agent), state, int32(message)}, nil)
 		if err != nil && k.Fault() {

@@ -11,7 +11,8 @@ import (
 // that were in flight before. A step that starts a running countdown again leaves the local state as it was, but
 // is not idle.
 func (tr *Transition) IsIdle(state uint32) bool {
-	return tr.Next == state && len(tr.Sent) == 0 && !tr.Fails && tr.Timing.Started == 0 && !tr.Kind.Global() && tr.Kind != model.Notice
+	changesEnvironment := tr.Kind.Global() || tr.Kind == model.Notice || tr.Kind == model.Reconnect
+	return tr.Next == state && len(tr.Sent) == 0 && !tr.Fails && tr.Timing.Started == 0 && !changesEnvironment
 }
 
 // areIdle is IsIdle for all outcomes in an encoded state.

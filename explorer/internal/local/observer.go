@@ -38,7 +38,7 @@ func newObserver(t *Table) *Observer {
 
 // number assigns a number to a transition.
 func (o *Observer) number(tr *Transition, agent int, before uint32, message int) uint32 {
-	if o == nil || !o.sees[agent] {
+	if o == nil || !o.sees[agent] || tr.Kind == model.Reconnect {
 		return Unseen
 	}
 	n := uint32(len(o.seen))

@@ -15,15 +15,17 @@ type Queue struct {
 // Content describes the messages in a queue by the first one and the number of the rest. So its size does not depend
 // on their number.
 type Content struct {
-	Len   uint32 // the number of messages
-	First uint32 // the next message
+	Len   uint32 // the number of messages and marks
+	Marks uint32 // the number of marks; see Connections
+	First uint32 // the next message or mark
 	Rest  uint32 // the content without it
 
 	copies uint32 // the number of copies of First at the front
 	behind uint32 // the content without them
+	broken uint32 // the content up to its last mark
 }
 
-// AppendMessages appends the messages of a content, the next one first.
+// AppendMessages appends the messages and marks of a content, the next one first.
 func (q *Queue) AppendMessages(to stateset.Network, content uint32) stateset.Network {
 	for content != 0 {
 		c := &q.Contents[content]
@@ -67,6 +69,10 @@ func (t *Table) Push(queue int, content, message uint32) uint32 {
 		pushed = q.prepended(old.First, t.Push(queue, old.Rest, message))
 	}
 	n := uint32(len(q.Contents))
+	pushed.Marks, pushed.broken = q.Contents[content].Marks, q.Contents[content].broken
+	if t.IsSignal(message) {
+		pushed.Marks, pushed.broken = pushed.Marks+1, n
+	}
 	q.Contents = append(q.Contents, pushed)
 	t.pushed.add(content, message, n)
 	t.Results++

@@ -25,7 +25,7 @@ type Table struct {
 	Fixed       int            // the number of Budgets and of the slots of Env
 	Observer    *Observer      // or nil
 	Env         *Environment   // or nil
-	Connections *Connections   // nil unless an agent is told of breaks
+	Connections *Connections   // nil unless the system has call.HasEnds
 	Signals     int            // the number of its signals, which are the first Messages
 	Queues      []Queue        // of an ordered network, in order of discovery
 	Log         *Log           // or nil

@@ -6,6 +6,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/internal/agent/tcp"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -13,8 +14,9 @@ import (
 
 // surroundings contains buffers for the moves of a state in an environment.
 type surroundings struct {
-	slots, next []uint32 // of the state, and of a successor
-	agents      []uint32 // the local states, if the system has local.Connections
+	slots, next []uint32      // of the state, and of a successor
+	wires       local.Wires   // of the state, if the system has local.Connections
+	inboxes     local.Inboxes // with the wires of a successor
 	global      []local.Move
 	sent        []uint32
 	effect      local.Effect // of the current move, without the messages that a cut loses
@@ -58,12 +60,12 @@ func (x *Expander[K]) listInEnvironment(k *K) (ok bool) {
 // deliverInEnvironment is deliver for a system with an environment. It also changes the slots.
 func (x *Expander[K]) deliverInEnvironment(k *K, made *Made[K], at int) (ok bool) {
 	r, s, effect := x.r, &x.around, made.Effect
-	if len(s.slots) == 0 {
+	if len(s.slots) == 0 && r.sys.Connections == nil {
 		return x.deliver(k, made, at)
 	}
 	changesSlots := effect.Kind.Global() || effect.Timing != (model.Timing{}) || r.sys.Connections != nil
-	if changesSlots {
-		x.changeSlots(made)
+	if changesSlots && !x.changeSlots(made) {
+		return false
 	}
 	if r.sys.Env.Loses && slices.ContainsFunc(effect.Sent, x.losesSent) {
 		s.sent = slices.DeleteFunc(append(s.sent[:0], effect.Sent...), x.losesSent)
@@ -81,42 +83,74 @@ func (x *Expander[K]) deliverInEnvironment(k *K, made *Made[K], at int) (ok bool
 	return ok
 }
 
-// changeSlots sets the slots of a successor, and empties the queues that its breaks lose.
-func (x *Expander[K]) changeSlots(made *Made[K]) {
+// changeSlots sets the slots of a successor, and applies its move to the connections. It returns
+// false if the new content of a queue is unknown.
+func (x *Expander[K]) changeSlots(made *Made[K]) (ok bool) {
 	r, s := x.r, &x.around
 	s.next = append(s.next[:0], s.slots...)
 	r.sys.Env.Apply(s.next, made.Agent, made.Effect)
-	if r.sys.Connections != nil {
-		x.readAgents(&made.Next)
-		m := local.Move{Agent: made.Agent, Message: made.Message, Transition: made.Transition}
-		r.sys.Connections.Apply(s.next, s.agents, m, func(queue int) { stateset.Put(&made.Next, r.queues[queue], 0) })
+	if r.sys.Connections != nil && !x.changeConnections(made) {
+		return false
 	}
 	for i, field := range slotFields(r) {
 		stateset.Put(&made.Next, field, s.next[i])
 	}
+	return true
 }
 
-func (x *Expander[K]) readAgents(k *K) {
-	s := &x.around
-	s.agents = s.agents[:0]
-	for a := range x.r.agents {
-		s.agents = append(s.agents, stateset.Get(k, x.r.agents[a].Field))
+// changeConnections takes the message of a move from its connection, applies what else the move does
+// to the connections, and leaves the wires of the successor in x.around.inboxes.
+func (x *Expander[K]) changeConnections(made *Made[K]) (ok bool) {
+	r, s := x.r, &x.around
+	in := &s.inboxes
+	if made.Fate.Takes() && !r.sys.IsSignal(uint32(made.Message)) {
+		r.takeQueued(made)
+	}
+	changes := tcp.CanChange(made.Kind)
+	if !changes && len(made.Sent) == 0 {
+		return true
+	}
+	x.readWires(&in.Wires, &made.Next, s.next)
+	if !changes {
+		return true
+	}
+	in.IsReadOnly = true
+	if !in.Apply(r.sys.Connections, local.Move{Agent: made.Agent, Message: made.Message, Transition: made.Transition}) {
+		return false
+	}
+	for q, content := range in.Contents {
+		if uint64(content) > r.queues[q].Max {
+			return false
+		}
+		stateset.Put(&made.Next, r.queues[q], content)
+	}
+	return true
+}
+
+func (x *Expander[K]) readWires(w *local.Wires, k *K, slots []uint32) {
+	r := x.r
+	w.Slots, w.States, w.Contents = slots, w.States[:0], w.Contents[:0]
+	for a := range r.agents {
+		w.States = append(w.States, stateset.Get(k, r.agents[a].Field))
+	}
+	for _, field := range r.queues[:len(r.sys.Connections.Ends)] {
+		w.Contents = append(w.Contents, stateset.Get(k, field))
 	}
 }
 
 // addSignals completes the messages that can have moves in a system with local.Connections.
 func (x *Expander[K]) addSignals(k *K) {
 	l, s, connections := &x.list, &x.around, x.r.sys.Connections
-	x.readAgents(k)
-	l.net = connections.WithSignals(l.net, s.slots, s.agents)
-	l.busy = x.r.sys.Model.TimersLast && connections.HoldsMessages(l.net)
+	x.readWires(&s.wires, k, s.slots)
+	l.net = connections.WithSignals(l.net, &s.wires)
+	l.busy = x.r.sys.Model.TimersLast && connections.HoldsTimers(&s.wires)
 }
 
 // losesSent reports whether a message of the current move is lost at once, on a network that loses
 // those on cut links.
 func (x *Expander[K]) losesSent(m uint32) bool {
 	connections := x.r.sys.Connections
-	isUnconnected := connections != nil && connections.LosesSent(x.around.next, x.around.agents, m)
+	isUnconnected := connections != nil && connections.LosesSent(m, &x.around.inboxes.Wires)
 	return isUnconnected || x.isSevered(m)
 }
 
@@ -126,7 +160,7 @@ func (x *Expander[K]) isSevered(m uint32) bool {
 		return false
 	}
 	e := &x.r.sys.Messages[m]
-	return !x.r.sys.IsSignal(m) && x.r.sys.Env.Severs(x.around.slots, e.From, e.To)
+	return x.r.sys.Env.Severs(x.around.slots, e.From, e.To)
 }
 
 // slotFields returns the fields of the slots.

@@ -118,7 +118,7 @@ func (x *Expander[K]) lookUp(k *K) (known bool) {
 		var moves []local.Transition
 		switch {
 		case i > 0 && l.net[i-1] == m: // identical copies are one move
-		case r.sys.Env != nil && x.isSevered(m):
+		case r.sys.Env != nil && r.sys.Connections == nil && x.isSevered(m): // on tcp, a cut blocks nothing
 		case r.plain && l.isAsleep(r.nameOf(i, m)):
 			l.counted++ // the message has one move
 		default:
@@ -146,6 +146,8 @@ func (x *Expander[K]) makeNamed(k *K, a, message, at, name int, moves []local.Tr
 		tr := &moves[i]
 		switch {
 		case tr.Spends&l.exhausted != 0: // nor will it be possible later
+			continue
+		case r.sys.Connections != nil && !r.sys.Connections.Permits(tr.Kind, message, &x.around.wires):
 			continue
 		case isAsleep:
 			l.counted++
@@ -245,7 +247,7 @@ func (x *Expander[K]) HasDelivery(k *K) bool {
 		a := r.sys.Receivers[m]
 		agent := &r.agents[a]
 		hasCrashed := agent.canCrash && r.sys.Agents[a].States[stateset.Get(k, agent.Field)].Crashed
-		if !hasCrashed && !agent.canRefuse {
+		if !hasCrashed && !agent.canRefuse && !r.sys.IsSignal(m) {
 			return true
 		}
 	}

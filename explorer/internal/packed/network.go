@@ -97,6 +97,9 @@ func (r *Relation[K]) findQueues() {
 	r.queues = r.Codec.Extra[min(r.sys.QueuesAt(), len(r.Codec.Extra)):]
 	for i, f := range r.queues {
 		q := &r.sys.Queues[i]
+		if r.sys.Connections.HasQueue(i) {
+			r.connected[f.Word] |= f.Mask()
+		}
 		r.agents[q.From-1].queuesFrom[f.Word] |= f.Mask()
 		r.agents[q.To-1].queuesTo[f.Word] |= f.Mask()
 	}
@@ -106,10 +109,8 @@ func (r *Relation[K]) findQueues() {
 // unknown.
 func (x *Expander[K]) deliverQueued(made *Made[K]) (ok bool) {
 	r, next := x.r, &made.Next
-	if made.Fate.Takes() {
-		q := r.sys.QueueOf[made.Message]
-		f := r.queues[q]
-		stateset.Put(next, f, r.sys.Queues[q].Contents[stateset.Get(next, f)].Rest)
+	if made.Fate.Takes() && r.sys.Connections == nil { // otherwise changeConnections has done it
+		r.takeQueued(made)
 	}
 	if made.Fate >= model.Breaks {
 		var awake K
@@ -137,7 +138,14 @@ func (x *Expander[K]) deliverQueued(made *Made[K]) (ok bool) {
 	return true
 }
 
-// loseQueued empties the queues for which model.Fate.Loses is true.
+// takeQueued removes the message of a move from its queue.
+func (r *Relation[K]) takeQueued(made *Made[K]) {
+	q := r.sys.QueueOf[made.Message]
+	f := r.queues[q]
+	stateset.Put(&made.Next, f, r.sys.Queues[q].Contents[stateset.Get(&made.Next, f)].Rest)
+}
+
+// loseQueued empties the queues for which model.Fate.Loses is true, except those of connections.
 func (r *Relation[K]) loseQueued(made *Made[K]) {
 	own := &r.agents[made.Agent]
 	peer := own
@@ -149,6 +157,6 @@ func (r *Relation[K]) loseQueued(made *Made[K]) {
 		if made.Fate == model.BreaksAll {
 			lost = own.queuesTo[i] | own.queuesFrom[i]
 		}
-		made.Next[i] &^= lost
+		made.Next[i] &^= lost &^ r.connected[i]
 	}
 }

@@ -26,6 +26,7 @@ type Relation[K stateset.Words] struct {
 	agents      []agent[K]
 	owners      []*agent[K]      // by bit: the agent of a field, or the receiver of a message
 	queues      []stateset.Field // of an ordered network
+	connected   K                // the fields of the queues of local.Connections
 	bag         bool
 	fifo        bool
 	plain       bool         // each message in flight has exactly one move, and no move needs a budget

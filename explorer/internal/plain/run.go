@@ -94,7 +94,7 @@ func (r *run) sources() (own, faults []source) {
 			}
 		}
 		for _, id := range population {
-			if k.OfMessage() && !model.Notice.Concerns(sys, id) { // it has no moves with its connections
+			if k.OfMessage() && k != model.Reconnect && !model.Notice.Concerns(sys, id) { // it has no other moves with its connections
 				continue
 			}
 			if k.Concerns(sys, id) || r.isPossibleAtAll(k) {

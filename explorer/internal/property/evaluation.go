@@ -38,7 +38,7 @@ type evaluation struct {
 	inVain   int  // the reads that do not count: those of the condition, and those that have found nothing to check
 	hasRead  bool
 
-	readAgents, whenAgents uint64 // see Looks
+	readAgents uint64 // see Looks
 
 	// Its methods as functions.
 	where   func() call.Site
@@ -97,7 +97,6 @@ func (e *evaluation) reset(p *model.Property, f, g *global.State) {
 	e.loops = e.loops[:0]
 	e.hasRead = false
 	e.readAgents = 0
-	e.whenAgents = 0
 }
 
 // isDecisive reports whether one such answer decides the verdict of a property.
@@ -181,9 +180,7 @@ func (v provingView) Copy() model.View {
 
 // State records the agent.
 func (v provingView) State(id model.ID) any {
-	if v.e.isInWhen {
-		v.e.whenAgents |= bitOf(id)
-	} else {
+	if !v.e.isInWhen {
 		v.e.readAgents |= bitOf(id)
 	}
 	return v.View.State(id)

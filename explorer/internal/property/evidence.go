@@ -41,9 +41,6 @@ type Looks struct {
 	// ReadAgents has a bit for each of the first 64 agents whose state was read.
 	ReadAgents uint64 `json:"read_agents,omitempty"`
 
-	// WhenAgents is the same for the reads of the condition, and of a goal where that is false.
-	WhenAgents uint64 `json:"when_agents,omitempty"`
-
 	// CannotStop reports that from some state in which the goal is not met, no fair run satisfies the property's model.Stop.
 	CannotStop bool `json:"cannot_stop,omitempty"`
 }
@@ -84,7 +81,6 @@ func (l Looks) Or(other Looks) Looks {
 		HasRead: l.HasRead || other.HasRead, Gap: l.Gap.or(other.Gap), WhenGap: l.WhenGap.or(other.WhenGap),
 		HasLookedAhead: l.HasLookedAhead || other.HasLookedAhead, HasMetGoal: l.HasMetGoal || other.HasMetGoal,
 		CannotStop: l.CannotStop || other.CannotStop, ReadAgents: l.ReadAgents | other.ReadAgents,
-		WhenAgents: l.WhenAgents | other.WhenAgents,
 	}
 }
 
@@ -117,7 +113,6 @@ func (e *evaluation) addTo(l Looks) Looks {
 	isPending := kind == model.KindLeadsTo && e.answer == Fails
 	l.HasRead = l.HasRead || e.hasRead
 	l.ReadAgents |= e.readAgents
-	l.WhenAgents |= e.whenAgents
 	l.HasLookedAhead = l.HasLookedAhead || isPending || e.after.Count > 0
 	l.HasMetGoal = l.HasMetGoal || (kind.Liveness() && e.answer == Holds)
 	return l
@@ -187,6 +182,7 @@ var faultOfMove = [...]model.Budget{
 	model.Drop:              model.Drops,
 	model.Duplicate:         model.Duplicates,
 	model.Disconnect:        model.Disconnects,
+	model.HangUp:            model.Disconnects,
 	model.PowerFailure:      model.PowerFailures,
 	model.PowerInterrupt:    model.PowerFailures,
 	model.PowerInterruptAct: model.PowerFailures,

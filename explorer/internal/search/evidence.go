@@ -18,7 +18,7 @@ type Evidence struct {
 	HasRecorded bool              // the observer has changed
 	HasHalted   bool              // an agent has halted
 	Rollout     Rollout
-	Notices     Notices
+	HasNoticed  bool // the method Disconnected was called
 
 	// Possible contains the names of the actions that some local state permits. It is empty for a
 	// system without countdowns, because only a proof without clocks is compared with it.
@@ -34,7 +34,6 @@ func (s *Search) Evidence() Evidence {
 	e := s.EvidenceSoFar()
 	e.Expired, e.sentByTimers = s.expiredTimers()
 	s.AddRemarks(&e.Rollout)
-	e.Notices.SeesOrder = e.Notices.HasRun && s.seesOrder(&e)
 	return e
 }
 
@@ -51,7 +50,7 @@ func (s *Search) EvidenceSoFar() Evidence {
 		HasRecorded: s.Sys.Observer != nil && len(s.Sys.Observer.States) > 1,
 		HasHalted:   s.Halted > 0,
 		Rollout:     s.rolloutSoFar(),
-		Notices:     s.noticesSoFar(),
+		HasNoticed:  s.Sys.HasNoticed(),
 		Possible:    s.possibleActions(),
 	}
 }
@@ -106,5 +105,5 @@ func (e *Evidence) Add(other Evidence) {
 	e.HasRecorded = e.HasRecorded || other.HasRecorded
 	e.HasHalted = e.HasHalted || other.HasHalted
 	e.Rollout.Add(other.Rollout)
-	e.Notices.add(other.Notices)
+	e.HasNoticed = e.HasNoticed || other.HasNoticed
 }

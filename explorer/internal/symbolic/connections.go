@@ -1,52 +1,53 @@
 package symbolic
 
 import (
-	"cmp"
+	"errors"
+	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
-	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/internal/agent/tcp"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 
-// This file translates the rules of local.Connections. Both links of a connection have its whole
-// state as flags, and a move changes them alike. So no edit reads another level.
+// This file applies the rules of package tcp to links. The list of a link is the inbox of its
+// receiver, with the marks. Its flags have all else that its moves depend on, and a move changes
+// both links of a connection alike. So no edit reads another level.
 //
-// A notice is an inner move. It changes only the flags of its own end, and those decide nothing
+// A notice and a reconnect are inner moves. They change only their own end, and that decides nothing
 // about the inner moves of the peer. All moves that break a connection are outer ones.
 
-// side has the flags of a link that describe one of its two ends.
+// side has the flags of a link that describe the agent at one of its two ends.
 type side struct {
-	untold  uint32 // a notice waits there
 	listens uint32 // see call.Caller.Listens
-	absent  uint32 // its agent does not run
+	absent  uint32 // it does not run
 }
 
 var (
-	ofReceiver = side{1 << 29, 1 << 28, 1 << 27}
-	ofSender   = side{1 << 26, 1 << 25, 1 << 24}
+	ofReceiver = side{1 << 29, 1 << 28}
+	ofSender   = side{1 << 27, 1 << 26}
 )
 
 const (
-	severedBack     = 1 << 23 // a partition has cut the other link of the connection
-	connectionFlags = 1<<30 - severedBack
+	severedBack = 1 << 25 // a partition has cut the other link of the connection
+
+	// These bits count the marks of the sender.
+	oneMark   = 1 << 22
+	mostMarks = 7
+	allMarks  = mostMarks * oneMark
+
+	connectionFlags = 1<<30 - oneMark
 )
 
-func (d side) other() side {
-	if d == ofSender {
-		return ofReceiver
-	}
-	return ofSender
-}
+// mark stands for a break in the list of a link.
+const mark = 1 << 31
 
-// lacksPeer reports whether this end listens, and cannot reach the other.
-func (d side) lacksPeer(flags uint32) bool {
-	return flags&d.listens != 0 && flags&(severed|severedBack|d.other().absent) != 0
-}
+var errTooManyMarks = errors.New("the flags leave no room for another break")
 
-// lacksConnection reports whether what this end sends is lost.
-func (d side) lacksConnection(flags uint32) bool { return flags&d.untold != 0 || d.lacksPeer(flags) }
+func (d side) processIn(flags uint32) tcp.Process {
+	return tcp.Process{Runs: flags&d.absent == 0, Listens: flags&d.listens != 0}
+}
 
 func (d side) flagsOf(state *local.State) uint32 {
 	switch {
@@ -58,21 +59,29 @@ func (d side) flagsOf(state *local.State) uint32 {
 	return 0
 }
 
-// connectionsOf returns nil for a system in which Disconnected never runs.
+func sidesOf(flags uint32, own, peer side) tcp.Sides {
+	return tcp.Sides{Own: own.processIn(flags), Peer: peer.processIn(flags), IsCut: flags&(severed|severedBack) != 0}
+}
+
+// canSend reports whether the sender of a link with some flags has a connection.
+func canSend(flags uint32) bool {
+	return sidesOf(flags, ofSender, ofReceiver).CanSend(int(flags & allMarks / oneMark))
+}
+
+// connectionsOf returns nil for a system in which no break leaves anything to do.
 func connectionsOf(sys global.System) *local.Connections {
-	if !call.CanNotice(sys.Model) {
+	if !call.CanNotice(sys.Model) && !call.HasLateEnds(sys.Model) {
 		return nil
 	}
 	return sys.Connections
 }
 
-// endOf returns an end of the connection of a link that can be told of breaks, or nil.
+// endOf returns the end of the receiver of a link, or nil.
 func (r routes) endOf(l link) *local.End {
 	if r.connections == nil {
 		return nil
 	}
-	from, to := int(l.from-1), int(l.to-1)
-	return cmp.Or(r.connections.EndOf(to, from), r.connections.EndOf(from, to))
+	return r.connections.EndOf(int(l.to-1), int(l.from-1))
 }
 
 // flagsAtStart returns those of a link.
@@ -84,69 +93,123 @@ func (s *saturator) flagsAtStart(f global.State, l link) uint32 {
 	return ofSender.flagsOf(stateOf(l.from)) | ofReceiver.flagsOf(stateOf(l.to))
 }
 
-// fillConnection adds to the edit of a link what the move of an agent does to its connection.
+// fillConnection adds to the edit of a link what a move does to its connection.
 func (s *space) fillConnection(e *edit, m local.Move) {
 	l, self := s.levels[e.level].link, model.ID(m.Agent+1)
-	own, peer := ofReceiver, l.from
-	if l.from == self {
-		own, peer = ofSender, l.to
-	}
-	end, isOwn := s.routes.endOf(l), l.from == self || l.to == self
-	if end == nil || !isOwn {
+	if s.routes.endOf(l) == nil || !tcp.CanChange(m.Kind) {
 		return
 	}
-	if m.Kind == model.Notice && s.Sys.Messages[m.Message].From == peer {
-		e.lowers |= own.untold
+	move := s.Sys.Connections.MoveOf(m)
+	e.atReceiver, e.atSender = tcp.ChangeOf(move, l.to, l.from), tcp.ChangeOf(move, l.from, l.to)
+	e.clears = false
+	if !m.ReplacesProcess() || l.from != self && l.to != self {
+		return
 	}
-	e.breaks = m.CanBreak() && s.Sys.Connections.Breaks(m, end)
-	if m.ReplacesProcess() {
-		e.renews = own
-		e.lowers |= own.listens | own.absent
-		e.raises |= own.flagsOf(&s.Sys.Agents[m.Agent].States[m.Next])
+	own := ofReceiver
+	if l.from == self {
+		own = ofSender
+	}
+	e.lowers |= own.listens | own.absent
+	e.raises |= own.flagsOf(&s.Sys.Agents[m.Agent].States[m.Next])
+}
+
+func (e *edit) changesConnection() bool {
+	return e.atReceiver != tcp.Change{} || e.atSender != tcp.Change{}
+}
+
+// checkedKind returns edit.checks for a move with a message.
+func (s *space) checkedKind(m local.Move) model.MoveKind {
+	if tcp.CanForbid(m.Kind) && s.routes.endOf(linkOf(s.Sys, uint32(m.Message))) != nil {
+		return m.Kind
+	}
+	return model.Deliver
+}
+
+// receiverOf returns the end of the receiver of a link with a value.
+func (s *saturator) receiverOf(value uint32) tcp.End {
+	list := queued(s.contents.on(value))
+	return tcp.End{
+		Sides: sidesOf(value, ofReceiver, ofSender), Behind: list.Behind(),
+		HasNext: len(list) > 0 && list[0] != mark, HasLatest: len(list) > 0 && list[len(list)-1] != mark,
 	}
 }
 
-// afterBreak returns the flags of a link after an edit that breaks its connection.
-func (e *edit) afterBreak(flags uint32) (_ uint32, losesAll bool) {
-	for _, d := range []side{ofSender, ofReceiver} {
-		if flags&d.listens != 0 {
-			flags |= d.untold
-			losesAll = true
-		}
-		if d == e.renews && !d.lacksPeer(flags) {
-			flags &^= d.untold
-		}
-	}
-	return flags, losesAll
-}
-
-// inputs is heads with the signals, for the link at a level.
+// inputs returns the sorted messages and signals that can have moves on the link at a level.
 func (s *saturator) inputs(at int, value uint32) content {
-	if value&s.contents.flags&ofReceiver.listens == 0 {
+	end := s.routes.endOf(s.levels[at].link)
+	if end == nil {
 		return s.heads(value)
 	}
-	l, isEmpty := s.levels[at].link, len(s.contents.on(value)) == 0
-	signal := func(which connection.Signal) uint32 { return s.routes.endOf(l).Signal(which) }
-	switch isUntold := value&ofReceiver.untold != 0; {
-	case isUntold && isEmpty:
-		return s.contents.of([]uint32{signal(connection.Notice)})
-	case isUntold:
-		return s.contents.of([]uint32{signal(connection.Notice), signal(connection.Held)})
-	case isEmpty && !ofReceiver.lacksPeer(value):
-		return s.contents.of([]uint32{signal(connection.Idle)})
+	state := s.receiverOf(value)
+	inputs := s.Sys.Connections.AppendSignals(nil, end, state)
+	if state.HasNext {
+		inputs = append(inputs, s.contents.on(value)[0])
 	}
-	return s.heads(value)
+	return s.contents.of(inputs)
 }
 
-// withoutHeld returns the states for which local.Connections.HoldsMessages is false.
-func (s *space) withoutHeld(n node) node {
-	if s.routes.connections == nil {
-		return n
+// editedConnection is editedLink for a link with an end, whose message is there.
+func (s *saturator) editedConnection(e *edit, end *local.End, before uint32) uint32 {
+	if e.checks != model.Deliver && !s.receiverOf(before).Permits(e.checks, s.Sys.IsSignal(uint32(e.needs)), end.IsWatched) {
+		return impossible
 	}
-	for _, end := range s.routes.connections.Ends {
-		if held := end.Signal(connection.Held); !s.Sys.Model.Agents[end.Agent].CanRefuse() {
-			n = s.blocked(0, n, s.chainOf(edit{level: s.linkLevel[linkOf(s.Sys, held)], needs: int(held)}), false)
+	flags, list := before&s.contents.flags&^e.lowers|e.raises, queued(slices.Clone(s.contents.on(before)))
+	s.meter.countVisit(len(list))
+	if e.takes {
+		list = list[1:]
+	}
+	rules, marks := s.Sys.Connections.Rules, markCount(flags&allMarks/oneMark)
+	rules.Apply(e.atReceiver, sidesOf(flags, ofReceiver, ofSender), &list)
+	rules.Apply(e.atSender, sidesOf(flags, ofSender, ofReceiver), &marks)
+	if marks > mostMarks {
+		StopAt(errTooManyMarks)
+	}
+	flags = flags&^allMarks | uint32(marks)*oneMark
+	if flags&linkFlags == 0 && canSend(flags) {
+		list = append(list, s.contents.lists[e.sends]...)
+	}
+	return flags | s.contents.inOrder(list)
+}
+
+// withoutHeld returns the states for which local.Connections.HoldsTimers is false.
+func (s *space) withoutHeld(n node) node {
+	for at, lv := range s.levels {
+		if lv.kind == ofLink && s.routes.endOf(lv.link) != nil {
+			n = s.blocked(0, n, s.chainOf(edit{level: at, needs: noMessage, needsHeld: true}), false)
 		}
 	}
 	return n
 }
+
+// queued is the list of a link. It implements tcp.Inbox.
+type queued []uint32
+
+func (q *queued) Mark()  { *q = append(*q, mark) }
+func (q *queued) Clear() { *q = nil }
+func (q *queued) Leave() { *q = (*q)[slices.Index(*q, mark)+1:] }
+func (q *queued) Drain() { *q = (*q)[slices.Index(*q, mark):] }
+
+func (q *queued) Sever() {
+	for len(*q) > 0 && (*q)[len(*q)-1] != mark {
+		*q = (*q)[:len(*q)-1]
+	}
+}
+
+func (q *queued) Behind() (marks int) {
+	for _, m := range *q {
+		if m == mark {
+			marks++
+		}
+	}
+	return marks
+}
+
+// markCount is the inbox of the sender of a link, without its messages. It implements tcp.Inbox.
+type markCount int
+
+func (n *markCount) Behind() int { return int(*n) }
+func (n *markCount) Mark()       { *n++ }
+func (n *markCount) Clear()      { *n = 0 }
+func (n *markCount) Leave()      { *n-- }
+func (n *markCount) Drain()      {}
+func (n *markCount) Sever()      {}

@@ -3,6 +3,7 @@ package symbolic
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/tcp"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -19,8 +20,9 @@ type edit struct {
 	raises, lowers uint32 // flags
 
 	// Of a link with connectionFlags, before it sends.
-	breaks bool
-	renews side // the end whose process is replaced, if any
+	checks               model.MoveKind // whose move tcp.End.Permits must allow; Deliver: none
+	needsHeld            bool           // the link must hold timers back; such an edit changes nothing
+	atReceiver, atSender tcp.Change
 
 	// Of a countdown.
 	ticks, isDue, starts, stops bool
@@ -108,10 +110,14 @@ func (s *saturator) editedLink(e *edit, before uint32) uint32 {
 		}
 		return before
 	}
-	flags, isEmptied := before&s.contents.flags&^e.lowers|e.raises, false
-	if e.breaks {
-		flags, isEmptied = e.afterBreak(flags)
+	l := s.levels[e.level].link
+	if e.needsHeld && !s.receiverOf(before).HoldsTimers(s.Sys.Model.Node(l.to).CanRefuse()) {
+		return impossible
 	}
+	if end := s.routes.endOf(l); end != nil {
+		return s.editedConnection(e, end, before)
+	}
+	flags := before&s.contents.flags&^e.lowers | e.raises
 	if flags&deaf != 0 || s.losesAll(flags) {
 		return flags
 	}
@@ -119,7 +125,7 @@ func (s *saturator) editedLink(e *edit, before uint32) uint32 {
 	messages := slices.Clone(s.contents.on(before))
 	s.meter.countVisit(len(messages))
 	switch i := slices.Index(messages, uint32(e.needs)); {
-	case e.clears, isEmptied:
+	case e.clears:
 		messages = nil
 	case e.takes && network.Ordered(): // with Options.Skips, the first copy leaves the longest rest
 		messages = messages[i+1:]
@@ -128,7 +134,7 @@ func (s *saturator) editedLink(e *edit, before uint32) uint32 {
 	}
 	for _, m := range s.contents.lists[e.sends] {
 		isCopy := network == model.Set && slices.Contains(messages, m)
-		if !isCopy && !ofSender.lacksConnection(flags) {
+		if !isCopy {
 			messages = append(messages, m)
 		}
 	}
@@ -141,7 +147,7 @@ func (s *saturator) losesAll(value uint32) bool { return value&severed != 0 && s
 // isIdle reports whether an edit has changed nothing. A message to a crashed agent is a change,
 // although it is not stored.
 func (s *saturator) isIdle(e *edit, before, after uint32) bool {
-	pilesUp := e.sends != 0 && before&deaf != 0 && !s.losesAll(before) && !ofSender.lacksConnection(before&s.contents.flags)
+	pilesUp := e.sends != 0 && before&deaf != 0 && !s.losesAll(before) && canSend(before&s.contents.flags)
 	return before == after && !pilesUp
 }
 

@@ -50,10 +50,11 @@ func (s *space) cutChain(cuts content, m local.Move) chain {
 		if lv.kind != ofLink {
 			continue
 		}
-		was, is, end := s.cutFlags(before, lv.link), s.cutFlags(after, lv.link), s.routes.endOf(lv.link)
-		breaks := end != nil && s.Sys.Connections.Breaks(m, end)
-		if was != is || breaks {
-			c = s.chainOf(edit{level: at, needs: noMessage, raises: is &^ was, lowers: was &^ is, breaks: breaks, next: c})
+		was, is := s.cutFlags(before, lv.link), s.cutFlags(after, lv.link)
+		e := edit{level: at, needs: noMessage, raises: is &^ was, lowers: was &^ is, next: c}
+		s.fillConnection(&e, m)
+		if was != is || e.changesConnection() {
+			c = s.chainOf(e)
 		}
 	}
 	s.meter.countVisit(len(s.levels))
@@ -62,6 +63,9 @@ func (s *space) cutChain(cuts content, m local.Move) chain {
 
 // cutFlags returns those that some cuts give a link.
 func (s *space) cutFlags(cuts []uint32, l link) (flags uint32) {
+	if s.keepsSent {
+		return 0
+	}
 	if s.Sys.Env.Severs(cuts, l.from, l.to) {
 		flags |= severed
 	}

@@ -125,7 +125,7 @@ func (s *space) takeOf(m local.Move) chain {
 		return 0
 	}
 	takes := s.takesMessage(m) && s.Sys.Model.Network != model.Set
-	return s.chainOf(edit{level: s.linkLevel[linkOf(s.Sys, uint32(m.Message))], needs: m.Message, takes: takes})
+	return s.chainOf(edit{level: s.linkLevel[linkOf(s.Sys, uint32(m.Message))], needs: m.Message, takes: takes, checks: s.checkedKind(m)})
 }
 
 // takesMessage is false for a signal, which is never sent and never in flight.
@@ -174,7 +174,7 @@ func (s *space) editsOf(m local.Move, withTake bool) (c chain) {
 		case ofLink:
 			s.fillLink(&e, m, sends[at], withTake)
 			s.fillConnection(&e, m)
-			isChanged = e.needs != noMessage || e.clears || e.sends != 0 || e.breaks || e.lowers != 0
+			isChanged = e.needs != noMessage || e.clears || e.sends != 0 || e.changesConnection() || e.lowers != 0
 		}
 		if isChanged {
 			c = s.chainOf(e)
@@ -187,6 +187,9 @@ func (s *space) editsOf(m local.Move, withTake bool) (c chain) {
 func (s *space) fillLink(e *edit, m local.Move, sends []uint32, withTake bool) {
 	l := s.levels[e.level].link
 	e.clears = s.Sys.Loses(m.Agent, m.Message, &m.Transition, l.from, l.to)
+	if s.keepsSent {
+		e.clears = m.Fate == model.BreaksAll && int(l.to-1) == m.Agent
+	}
 	if m.Kind == model.Crash && int(l.to-1) == m.Agent && s.forgetsMessagesTo(m.Agent) {
 		e.clears, e.raises = true, deaf
 	}
@@ -195,6 +198,7 @@ func (s *space) fillLink(e *edit, m local.Move, sends []uint32, withTake bool) {
 		losesFromSet := m.Fate.Takes() && s.Sys.Model.Network == model.Set
 		if losesFromSet || withTake {
 			e.needs, e.takes, e.wakes = m.Message, s.takesMessage(m), max(e.wakes, e.level)
+			e.checks = s.checkedKind(m)
 		}
 		if m.Fate == model.Doubles {
 			sends = append(sends, uint32(m.Message))

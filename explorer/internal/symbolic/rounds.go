@@ -34,7 +34,7 @@ func (s *space) gateOf(m local.Move) (g gate) {
 // another agent takes, so the order of those two moves matters.
 func (s *space) isInner(m *move) bool {
 	breaks := m.Fate == model.Breaks || m.Fate == model.BreaksAll
-	causesNotices := s.routes.connections != nil && m.CanBreak()
+	causesNotices := s.hasNotices && m.CanBreak()
 	return m.gate == 0 && !breaks && !causesNotices && !m.Kind.Global()
 }
 

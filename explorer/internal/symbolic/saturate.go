@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/call"
 )
 
 // A node is saturated if the moves of the agents at its level and below lead to no vector that it does not cover. The search builds
@@ -22,6 +23,10 @@ type saturator struct {
 
 	isExact     bool // no state covers another
 	coversLinks bool // a link covers one with fewer messages
+
+	// keepsSent is set for Options.Skips if ends can be late. Queues then have no marks, and lose their
+	// messages only with the process of their receiver. Skipping stands for all other losses.
+	keepsSent bool
 
 	contents    *contents
 	edits       []edit // by chain, its first
@@ -43,12 +48,16 @@ type saturator struct {
 
 func newSaturator(m *meter, known routes, o Options) *saturator {
 	s := &saturator{Search: m.search, routes: known, contents: newContents(), edits: []edit{{}}, chains: map[edit]chain{}}
-	s.layout = newLayout(known, known.order(beginners(s.Sys, s.Starts[0])))
 	s.isExact = o.KeepsCovered || needsAllStates(s.Search)
-	if known.connections != nil { // only an empty queue is idle, so none covers another
+	switch {
+	case known.connections == nil:
+	case o.Skips && !s.isExact && !call.HasNotices(s.Sys.Model):
+		s.routes.connections, s.keepsSent = nil, true
+	default: // only an empty queue is idle, so none covers another
 		s.contents.flags |= connectionFlags
 		o.Skips = false
 	}
+	s.layout = newLayout(s.routes, known.order(beginners(s.Sys, s.Starts[0])))
 	s.coversLinks = !s.isExact && (o.Skips || !s.Sys.Model.Network.Ordered())
 	below := make([]func(v, w uint32) bool, len(s.levels)+1)
 	for at, lv := range s.levels {

@@ -152,7 +152,7 @@ func explore(se *search.Search, starts []global.State, o Options, r *Result) {
 	case err == errGoalsMet:
 	case err == errHalted:
 		r.Ending = Halted
-	case err == errReadsNetwork, err == errTooManyLists:
+	case err == errReadsNetwork, err == errTooManyLists, err == errTooManyMarks:
 		r.Ending = Uncovered
 	default:
 		StopAt(err)
@@ -162,9 +162,10 @@ func explore(se *search.Search, starts []global.State, o Options, r *Result) {
 // space is the search with one layout.
 type space struct {
 	*saturator
-	options   Options
-	starts    []global.State
-	exhausted local.Needs
+	options    Options
+	starts     []global.State
+	exhausted  local.Needs
+	hasNotices bool // see call.CanNotice
 
 	moves       [][]move
 	hasOuter    [gates]bool // some move of an agent with this gate is not inner
@@ -197,6 +198,7 @@ type space struct {
 
 func newSpace(m *meter, starts []global.State, known routes, o Options) *space {
 	s := &space{saturator: newSaturator(m, known, o), options: o, starts: starts, exhausted: m.search.Sys.ZeroBudgets()}
+	s.hasNotices = call.CanNotice(s.Sys.Model)
 	s.moves = make([][]move, firstMoves)
 	s.goals = slices.Clone(o.Goals)
 	s.makeMoves = s.expand

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
 )
 
 // This file contains what has to know the parts of a state. Where a function takes the parts to consider as
@@ -76,8 +77,10 @@ func (p *Permuter) extraImage(f *global.State, e int) []uint32 {
 	}
 	if sys.Connections != nil {
 		for _, end := range sys.Connections.Ends {
-			image := sys.Connections.EndOf(two.of(end.Agent), two.of(end.Peer))
-			extra[len(sys.Budgets)+image.Slot] = f.Component(len(sys.Budgets) + end.Slot)
+			if end.Slot != local.NoSlot {
+				image := sys.Connections.EndOf(two.of(end.Agent), two.of(end.Peer))
+				extra[len(sys.Budgets)+image.Slot] = f.Component(len(sys.Budgets) + end.Slot)
+			}
 		}
 	}
 	if sys.Observer != nil {

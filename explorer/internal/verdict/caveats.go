@@ -40,7 +40,6 @@ const (
 	Halt             Kind = "halt"
 	PlainGo          Kind = "plain-go"
 	OtherVersion     Kind = "other-version"
-	LateEnd          Kind = "late-end"
 	IdleMessages     Kind = "idle-messages"
 	Unreached        Kind = "unreached"
 	UnprovedLiveness Kind = "unproved-liveness"
@@ -276,7 +275,7 @@ func (j *judge) checkSystem() {
 		j.Caveats = append(j.Caveats, Caveat{Kind: PreventedFault, Subject: subject, Text: text, Unexercised: clause})
 	}
 	j.checkRollout()
-	j.checkNotices()
+	j.noteNotices()
 	j.checkTimers()
 	j.checkActions()
 	j.checkIgnoredNotices()

@@ -2,13 +2,11 @@ package verdict
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
-	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/agent/audit"
-	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -44,161 +42,33 @@ func (j *judge) checkIgnoredNotices() {
 	}
 }
 
-// checkNotices says if Disconnected has never run, or if the system can tell the model's breaks from
-// real ones.
-func (j *judge) checkNotices() {
-	if !call.CanNotice(j.sys) {
+// noteNotices says if Disconnected has never run.
+func (j *judge) noteNotices() {
+	if !call.CanNotice(j.sys) || j.Evidence.HasNoticed {
 		return
 	}
-	if !j.Evidence.Notices.HasRun {
-		note := "the method Disconnected never ran" + j.extent()
-		if !canBreak(j.sys, 1) {
-			note += ": allow a fault that breaks a connection, such as a disconnect"
-		}
-		j.Notes = append(j.Notes, note)
-		return
+	note := "the method Disconnected never ran" + j.extent()
+	if !canBreakAlone(j.sys) {
+		note += ": allow a fault that breaks a connection, such as a disconnect"
 	}
-	if !canBeLate(j.sys, j.Evidence.Notices) {
-		return
-	}
-	const cure = "accept this if nothing relies on a notice to fence off the peer"
-	witness := j.witnessOfLateEnds()
+	j.Notes = append(j.Notes, note)
+}
+
+// canBreakAlone reports whether a connection can break whose ends keep running.
+func canBreakAlone(sys *model.System) bool {
+	return slices.ContainsFunc(model.Faults(), func(f model.Fault) bool { return !f.OfAgents() && f.Allowed(sys) })
+}
+
+// assumptionAboutBreaks returns what the limit of model.System.Behind leaves out, or "".
+func assumptionAboutBreaks(sys *model.System) string {
+	limit, isAssumed := sys.Behind()
 	switch {
-	case witness != "":
-		j.add(LateEnd, "", "a real node can still receive or lose a message after its peer was told of the break, which no search tries, and %s can show that: %s",
-			witness, cure)
-	case canOvertakeCrash(j.sys, j.Evidence.Notices):
-		j.add(LateEnd, "", "a real node can hear from a third that a peer is down, and then still receive a message of that peer, which no search tries: %s", cure)
+	case !isAssumed:
+		return ""
+	case limit > 0:
+		return fmt.Sprintf("no agent is more than %s behind its peer", printable.Plural(int64(limit), "connection"))
+	case call.HasNotices(sys):
+		return "a connection breaks at both ends at once, and Disconnected runs before the next one delivers"
 	}
-}
-
-// canBeLate reports whether one agent can get a message of a broken connection after another has
-// reacted to the break. A crash leaves only one end of each connection, so it needs a third agent.
-func canBeLate(sys *model.System, seen search.Notices) bool {
-	withoutCrashes := *sys
-	withoutCrashes.Crash = nil
-	hasOtherBreaks := call.CanNotice(&withoutCrashes)
-	for ends := range seen.Watched { //tidy:unordered any one suffices
-		for used := range seen.Used { //tidy:unordered the same
-			leadsToThird := slices.Contains(used[:], ends[1]) && !slices.Contains(used[:], ends[0])
-			if hasOtherBreaks || leadsToThird {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// witnessOfLateEnds names what can show that one end has learned of a break later, or returns "".
-//
-// A node hears of a break before any message that depends on it. So a late step of one end could as
-// well have come before the break, unless something sees the order of independent steps, or two
-// breaks demand opposite orders. For that, news must travel around a ring of connections. Only
-// nodes pass on the news of a break, so with a stand-in in that ring, one break is enough.
-func (j *judge) witnessOfLateEnds() string {
-	sys, seen := j.sys, j.Evidence.Notices
-	observed := slices.DeleteFunc(sys.Population(), func(id model.ID) bool { return sys.Observer == nil || !sys.Observer.Sees(id) })
-	switch {
-	case sys.HasCountdowns():
-		return "a countdown"
-	case len(observed) > 1:
-		return "the observer"
-	case seen.SeesOrder:
-		return "a property that sees the order of steps"
-	case slices.ContainsFunc(j.checked, func(p model.Property) bool { return j.found.Properties[p.Name].ReadsNetwork }):
-		return "a property that reads the messages in flight"
-	case canBreak(sys, 1) && sharesStandIn(sys, seen.Used):
-		return "a stand-in that both use"
-	case canBreak(sys, 2) && hasRing(seen.Used):
-		return "a second break"
-	}
-	return ""
-}
-
-// canBreak reports whether so many connections can break whose ends keep running.
-func canBreak(sys *model.System, count int) bool {
-	drops, isLimited := sys.Budgets[model.Drops]
-	losesAny := sys.Lossy && !isLimited
-	return losesAny || drops+sys.Budgets[model.Disconnects] >= count || sys.Budgets[model.Partitions] > 0
-}
-
-// sharesStandIn reports whether both ends of a connection also use an agent that a player could
-// replace: it has another role, and is not told of breaks.
-func sharesStandIn(sys *model.System, connections map[[2]model.ID]bool) bool {
-	for _, third := range sys.Population() {
-		role := sys.Node(third).Role()
-		if role == "" || model.Notice.Concerns(sys, third) {
-			continue
-		}
-		uses := func(id model.ID) bool {
-			return connections[[2]model.ID{min(id, third), max(id, third)}] && sys.Node(id).Role() != role
-		}
-		for ends := range connections { //tidy:unordered any one suffices
-			if uses(ends[0]) && uses(ends[1]) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// canOvertakeCrash reports whether an agent reacts to the silence of a peer, and can pass that on
-// to another agent with which the peer exchanges messages. The news of a restart breaks all
-// connections of that peer, but a timeout breaks only one. News also travels by other silences.
-func canOvertakeCrash(sys *model.System, seen search.Notices) bool {
-	var silences [][2]model.ID
-	for ends := range seen.Watched { //tidy:unordered they are used as a set
-		if canFallSilent(*sys, ends[1]) {
-			silences = append(silences, ends)
-		}
-	}
-	return slices.ContainsFunc(silences, func(ends [2]model.ID) bool {
-		ways := maps.Clone(seen.Used)
-		for _, other := range silences {
-			if other[1] != ends[1] {
-				ways[connectionOf(other)] = true
-			}
-		}
-		return hasDetour(ways, ends)
-	})
-}
-
-// canFallSilent reports whether an agent can crash, or be down for a while.
-func canFallSilent(sys model.System, id model.ID) bool {
-	restarts, isLimited := sys.Budgets[model.Restarts]
-	if isLimited && restarts == 0 {
-		sys.Restart = nil
-	}
-	return model.Recover.Concerns(&sys, id) || unchecked.AllowsCrash(&sys, id)
-}
-
-// connectionOf puts the lower ID first.
-func connectionOf(ends [2]model.ID) [2]model.ID {
-	return [2]model.ID{min(ends[0], ends[1]), max(ends[0], ends[1])}
-}
-
-// hasRing reports whether some connections form a cycle.
-func hasRing(connections map[[2]model.ID]bool) bool {
-	for ends := range connections { //tidy:unordered any one suffices
-		if hasDetour(connections, ends) {
-			return true
-		}
-	}
-	return false
-}
-
-// hasDetour reports whether connections join two agents by way of others.
-func hasDetour(connections map[[2]model.ID]bool, ends [2]model.ID) bool {
-	direct := connectionOf(ends)
-	reached := map[model.ID]bool{ends[0]: true}
-	for before := 0; len(reached) > before; {
-		before = len(reached)
-		for c := range connections { //tidy:unordered it runs until nothing is added
-			if c != direct && reached[c[0]] != reached[c[1]] {
-				reached[c[0]] = true
-				reached[c[1]] = true
-			}
-		}
-	}
-	return reached[ends[1]]
+	return "a connection breaks at both ends at once"
 }

@@ -54,8 +54,8 @@ func (d *Decision) assumptionsOf(sys *model.System) (assumptions []string) {
 		}
 		assumptions = append(assumptions, "every partition is "+text)
 	}
-	if call.CanNotice(sys) {
-		assumptions = append(assumptions, "a connection breaks at both ends at once, and Disconnected runs before the next one delivers")
+	if text := assumptionAboutBreaks(sys); text != "" {
+		assumptions = append(assumptions, text)
 	}
 	if sys.TimersLast {
 		assumptions = append(assumptions, "timers expire only when no message can be delivered")

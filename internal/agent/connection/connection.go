@@ -8,11 +8,16 @@ package connection
 // Signal takes the place of a message's body.
 type Signal uint8
 
-// The signals. Only an agent with the method Disconnected gets them.
+// The signals. Only an agent with the method Disconnected gets the first three.
 const (
 	Notice Signal = iota // the connection has broken, and the agent is yet to be told
 	Idle                 // the connection is up, and has no message for the agent; it can still break
-	Held                 // the messages that wait behind a Notice; they can be lost, but not delivered
+	Held                 // the messages of the latest connection wait behind a Notice; they can be lost, but not delivered
+
+	// The moves with these signals are of the kind Reconnect.
+	Leave // an agent without the method can go on to its next connection
+	Skip  // the next notice can tell of two breaks at once
+	Drain // what is left on a broken connection can be lost, so that timers need not wait for it
 
 	Signals = iota // their number
 )
@@ -25,7 +30,7 @@ func IsSignal(body any) bool {
 
 // String returns the name of the signal in the labels of moves, which path files store.
 func (s Signal) String() string {
-	return [Signals]string{"broken connection", "idle connection", "waiting messages"}[s]
+	return [Signals]string{"broken connection", "idle connection", "waiting messages", "old connection", "next connection", "old messages"}[s]
 }
 
 // Kind implements model.Kinder.

@@ -85,9 +85,7 @@ func (w *Walker) listOwn() {
 			w.sources = append(w.sources, source{kind: kind, link: m.link, message: i, pace: m.pace * w.paceOf(m.link)})
 		}
 	}
-	for _, l := range s.notices {
-		w.sources = append(w.sources, source{kind: model.Notice, signal: connection.Notice, link: l, message: noMessage, pace: usual * w.paceOf(l)})
-	}
+	w.listLateEnds()
 	mustWait := w.mustTimersWait()
 	hasTimers := !mustWait && s.left[model.Timeouts] != 0
 	w.Usage.Sources += len(w.actions)
@@ -119,7 +117,7 @@ func (w *Walker) addSource(k model.MoveKind, id model.ID, index int, p pace) {
 }
 
 // heads yields the index of each message that can have moves: it is not behind another in a queue,
-// a cut or a notice.
+// a cut or a break.
 func (w *Walker) heads(yield func(int) bool) {
 	w.Usage.Sources += len(w.now.network)
 	isOrdered := w.sys.Network.Ordered()
@@ -128,7 +126,7 @@ func (w *Walker) heads(yield func(int) bool) {
 		l := w.now.network[i].link
 		isBehind := isOrdered && w.hasHead[w.indexOf(l)]
 		w.hasHead[w.indexOf(l)] = true
-		if isBehind || w.isSevered(l) || w.now.hasNotice(l) {
+		if isBehind || w.now.network[i].marks > 0 || !w.hasEnds && w.isSevered(l) {
 			continue
 		}
 		if !yield(i) {
@@ -159,10 +157,7 @@ func (w *Walker) mustTimersWait() bool {
 			return true
 		}
 	}
-	// A message behind a notice is as fast as any other, unless its receiver may refuse it.
-	return slices.ContainsFunc(w.now.notices, func(l link) bool {
-		return w.now.hasMessages(l) && !w.sys.Node(l.to).CanRefuse()
-	})
+	return w.holdsTimers()
 }
 
 // makeFault tries one source of each kind of fault, until one has a move.
@@ -204,7 +199,7 @@ func (w *Walker) listFaults(k model.MoveKind, addSignals func(model.MoveKind)) {
 			w.addSource(k, id, 0, usual)
 		}
 	}
-	w.sources = slices.DeleteFunc(w.sources, func(from source) bool { return !k.Concerns(w.sys, from.to) })
+	w.sources = slices.DeleteFunc(w.sources, func(from source) bool { return !k.Concerns(w.sys, from.to) || !w.permits(from) })
 }
 
 func (w *Walker) listCuts(k model.MoveKind) {
@@ -237,18 +232,4 @@ func (w *Walker) drawSignal(k model.MoveKind) {
 
 func (w *Walker) addSignal(k model.MoveKind, l link, s connection.Signal) {
 	w.sources = append(w.sources, source{kind: k, signal: s, link: l, message: noMessage, pace: usual})
-}
-
-// signalsOf returns the signals that stand for a connection in its faults.
-func (w *Walker) signalsOf(l link) []connection.Signal {
-	hasNotice, hasMessages := w.now.hasNotice(l), w.now.hasMessages(l)
-	switch {
-	case hasNotice && hasMessages:
-		return []connection.Signal{connection.Notice, connection.Held}
-	case hasNotice:
-		return []connection.Signal{connection.Notice}
-	case !hasMessages && l.from != l.to && w.listens(l.to) && w.isConnected(l.to, l.from):
-		return []connection.Signal{connection.Idle}
-	}
-	return nil
 }

@@ -24,9 +24,10 @@ func ExactFlags(sys *model.System) []string {
 	made := sys.Original()
 	keepsTimers := sys.TimersLast || !made.TimersLast
 	keepsRestarts := sys.SlowRestarts || !made.SlowRestarts
+	keepsLimit := sys.MaxBehind != nil || made.MaxBehind == nil
 	namesStarts := len(sys.Starts) > 0 && len(sys.OtherStarts) == 0
 	getsStarts := namesStarts || slices.EqualFunc(sys.AllStarts(), made.AllStarts(), maps.Equal)
-	if !keepsTimers || !keepsRestarts || !getsStarts || !maps.Equal(sys.Params, made.Params) {
+	if !keepsTimers || !keepsRestarts || !keepsLimit || !getsStarts || !maps.Equal(sys.Params, made.Params) {
 		return nil
 	}
 	flags := timeouts.Flags(sys)

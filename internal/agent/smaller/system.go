@@ -147,6 +147,7 @@ func (s *Space) remake(config model.Config) (sys model.System, err error) {
 	keepChange(&sys.Lossy, large.Lossy, made.Lossy)
 	keepChange(&sys.TimersLast, large.TimersLast, made.TimersLast)
 	keepChange(&sys.SlowRestarts, large.SlowRestarts, made.SlowRestarts)
+	keepChange(&sys.MaxBehind, large.MaxBehind, made.MaxBehind)
 	sys.Budgets = maps.Clone(sys.Budgets)
 	if sys.Budgets == nil {
 		sys.Budgets = map[model.Budget]int{}

@@ -218,6 +218,8 @@ func (s *Story) Obstacles() func(Message) string {
 			return "its sender has had no connection since " + move(m.Gone)
 		case m.Gone > 0:
 			return "lost by " + move(m.Gone)
+		case m.Broken > 0:
+			return "its connection broke in " + move(m.Broken)
 		case m.Held > 0:
 			return "held back by " + move(m.Held)
 		case downSince[m.To] > 0:

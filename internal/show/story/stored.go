@@ -67,14 +67,14 @@ func (s *Story) isWhole() bool {
 		hasUnknown := slices.ContainsFunc(step.Updates, func(u Update) bool { return isUnknown(u.Agent) })
 		areChangesWhole := 0 <= step.Essential && step.Essential <= len(step.Changed) && len(step.Changed) <= len(step.Changes)
 		lacksAgent := n > 0 && step.Agent == 0
-		citesNoStep := slices.ContainsFunc([]int{step.Sent, step.Repeats, step.Overtaken}, isNoStep)
+		citesNoStep := slices.ContainsFunc([]int{step.Sent, step.Repeats, step.Overtaken, step.Broken}, isNoStep)
 		if lacksAgent || hasUnknown || isUnknown(step.Agent) || citesNoStep || !areChangesWhole {
 			return false
 		}
 	}
 	for _, m := range s.Messages {
 		isBetweenAgents := m.From > 0 && m.To > 0 && !isUnknown(m.From) && !isUnknown(m.To)
-		if !isBetweenAgents || slices.ContainsFunc([]int{m.Sent, m.Copied, m.Arrives, m.Lost, m.Gone, m.Held}, isNoStep) {
+		if !isBetweenAgents || slices.ContainsFunc([]int{m.Sent, m.Copied, m.Arrives, m.Lost, m.Gone, m.Broken, m.Held}, isNoStep) {
 			return false
 		}
 	}

@@ -49,6 +49,11 @@ type Step struct {
 	Repeats   int `json:"repeats,omitempty"`   // the step that has first delivered the same message
 	Overtaken int `json:"overtaken,omitempty"` // the first step in which the agent has received a later message of the same sender
 
+	// Broken is the step that has broken the connection on which its message still arrives.
+	Broken int `json:"broken,omitempty"`
+	// Unaware names the agents that go on using a connection which this step breaks.
+	Unaware []string `json:"unaware,omitempty"`
+
 	Receives string   `json:"receives,omitempty"` // the kind of its message
 	Sends    []string `json:"sends,omitempty"`    // the kinds of messages that it sends, sorted, each once
 
@@ -83,8 +88,9 @@ func (s Step) Update(id model.ID) (Update, bool) {
 	return s.Updates[i], true
 }
 
-// IsUnusual reports whether the step departs from a normal run: it is a fault, or its message is a duplicate or was overtaken.
-func (s Step) IsUnusual() bool { return s.Fault || s.Repeats > 0 || s.Overtaken > 0 }
+// IsUnusual reports whether the step departs from a normal run: it is a fault, or its message is a duplicate, was overtaken,
+// or has outlasted its connection.
+func (s Step) IsUnusual() bool { return s.Fault || s.Repeats > 0 || s.Overtaken > 0 || s.Broken > 0 }
 
 // IsGlobal reports whether the step belongs to no agent, like a cut or a tick.
 func (l Step) IsGlobal() bool {
@@ -130,6 +136,7 @@ type Message struct {
 	Arrives int      `json:"arrives,omitempty"` // the step that delivers it, or 0
 	Lost    int      `json:"lost,omitempty"`    // the step that loses just this message, or 0
 	Gone    int      `json:"gone,omitempty"`    // the step that loses all messages on its link, such as a cut or a restart, or 0. It can precede Sent
+	Broken  int      `json:"broken,omitempty"`  // the step that breaks its connection, and leaves it there for a while, or 0
 	Held    int      `json:"held,omitempty"`    // the step that makes the cut which still holds it back at the end, or 0
 }
 

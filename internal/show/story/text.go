@@ -21,6 +21,7 @@ func (s *Story) Text(terminal int) []string {
 // StressedText is Text with the rows of each unusual step passed through a function, which can give
 // them a colour.
 func (s *Story) StressedText(terminal int, stress func(row string) string) []string {
+	s = s.Visible()
 	t := newTable(s, terminal)
 	var rows []string
 	for i, l := range s.Steps {
@@ -129,13 +130,19 @@ const Loop = "repeats for ever:"
 // lateAfter is the number of moves after which an arriving message is late.
 const lateAfter = 3
 
-// Remark says when the message of step i, counted from 0, was sent, if it is late, a duplicate or overtaken, and which of these.
-// Otherwise it returns "".
+// Remark says when the message of step i, counted from 0, was sent, if it is late, a duplicate, overtaken or on a broken connection,
+// and which of these. For a break, it says who has not noticed it. Otherwise it returns "".
 func (s *Story) Remark(i int) string {
 	const longestKind = 30
 	l := s.Steps[i]
 	sent := sentText(l.Sent)
 	switch {
+	case len(l.Unaware) == 1:
+		return fmt.Sprintf("(%s has not noticed yet)", l.Unaware[0])
+	case len(l.Unaware) > 1:
+		return fmt.Sprintf("(%s have not noticed yet)", printable.Enumerate(l.Unaware, "and"))
+	case l.Broken > 0:
+		return fmt.Sprintf("(%s; its connection broke in move %d)", sent, l.Broken)
 	case l.Repeats > 0:
 		return fmt.Sprintf("(%s; duplicate of move %d)", sent, l.Repeats)
 	case l.Overtaken > 0:

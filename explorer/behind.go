@@ -1,0 +1,134 @@
+package explorer
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer/internal/bfs"
+	"github.com/caulk-go/caulk/explorer/internal/checkpoint"
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/model"
+)
+
+// This file chooses model.System.MaxBehind where a search cannot have the default: for the counts
+// and the checkpoints of earlier releases, and for a proof that is too large.
+
+// canLowerLimit reports whether the limit of a system is the default, and is above 0.
+func canLowerLimit(sys *model.System) bool {
+	return sys.MaxBehind == nil && sys.Check() == nil && call.HasLateEnds(sys)
+}
+
+// withStableLimit applies Options.StableCounts to a system.
+func withStableLimit(sys model.System, o Options) model.System {
+	if o.StableCounts && o.Resume == "" && canLowerLimit(&sys) {
+		sys.MaxBehind = new(0)
+	}
+	return sys
+}
+
+// resumedAtOnce is the note of a search that has got the limit 0 from its checkpoint.
+const resumedAtOnce = "the checkpoint is of a search in which a connection breaks at both ends at once, and goes on as that: " +
+	"a new search checks more, because each end then notices a break by itself"
+
+// withLimitOfCheckpoint gives a system the limit of the search that it resumes, unless it has its own.
+// It reports whether that limit is 0. An error in the checkpoint is left to the search.
+func withLimitOfCheckpoint(sys model.System, o Options) (_ model.System, isAtOnce bool, err error) {
+	if o.Resume == "" || !canLowerLimit(&sys) {
+		return sys, false, nil
+	}
+	var h bfs.Header
+	if checkpoint.ReadHeader(o.Resume, &h) == nil {
+		sys.MaxBehind = h.MaxBehind()
+	}
+	if o.Group != nil { // only the first member has the file
+		all, _ := o.Group.Members()
+		to := make([][]byte, all)
+		for i := range to {
+			to[i], _ = json.Marshal(sys.MaxBehind)
+		}
+		from, err := o.Group.Exchange(to)
+		if err == nil {
+			err = json.Unmarshal(from[0], &sys.MaxBehind)
+		}
+		if err != nil {
+			return sys, false, err
+		}
+	}
+	return sys, sys.MaxBehind != nil && *sys.MaxBehind == 0, nil
+}
+
+// provedAtOnce is the note of a proof with the limit 0 that stands in for one with the default.
+const provedAtOnce = "the proof was too large if each end of a connection notices a break by itself, so that was only sampled, and showed no violation"
+
+// deservesLowerLimit reports whether an effort should go on with a proof for the limit 0. Without an
+// aim, that takes a forecast: the lower limit makes a proof some times smaller, but not a hopeless one possible.
+func deservesLowerLimit(sys *model.System, o Options, r *Report) bool {
+	if !canLowerLimit(sys) || !isUndecided(r) {
+		return false
+	}
+	hasForecast := r.Effort.Remedy != nil && r.Effort.Remedy.Forecast != nil
+	return o.Aim == AimAtHolds || o.Aim == NoAim && hasForecast
+}
+
+// isUndecided reports whether an effort has only run out of work or memory, and suspects no bug.
+func isUndecided(r *Report) bool {
+	for _, b := range r.Bounds {
+		if b.IsEarly() && b.Name != BoundMemory {
+			return false
+		}
+	}
+	for _, c := range r.Caveats {
+		if c.Kind == CaveatUnrepeated || c.Kind == CaveatStall || c.Kind == CaveatSmallerViolation {
+			return false
+		}
+	}
+	return r.Verdict == Incomplete && r.Effort != nil
+}
+
+// withoutTime returns the options of a search that follows another, which has begun at some time.
+func withoutTime(o Options, began time.Time) Options {
+	if o.MaxTime > 0 {
+		o.MaxTime = max(1, o.MaxTime-time.Since(began))
+	}
+	return o
+}
+
+// proveAtOnce spends another effort on a system with the limit 0. It returns that report if it is a
+// proof, and otherwise the first.
+func proveAtOnce(ctx context.Context, sys model.System, o Options, mode mode, first *Report) (*Report, error) {
+	sys.MaxBehind = new(0)
+	second, err := exploreIn(ctx, sys, o, mode)
+	if err != nil || second.Verdict != Holds && second.Verdict != Violated {
+		return first, err
+	}
+	second.follow(first)
+	return second, nil
+}
+
+// follow adds to the report of an effort with the limit 0 what the effort before it has done.
+func (r *Report) follow(first *Report) {
+	r.Seconds += first.Seconds
+	if r.Effort != nil {
+		r.Effort.Spent += first.Effort.Spent
+	}
+	if r.Violation == nil {
+		r.Notes = append(r.Notes, provedAtOnce)
+	}
+}
+
+// proveFixAtOnce is proveAtOnce for twins. Only a bug that needs no late end can be proved fixed so.
+func proveFixAtOnce(first *TwinsReport, broken, fixed Twin, explore func(broken, fixed Twin) (*TwinsReport, error)) (*TwinsReport, error) {
+	isOpen := first.Proof == nil && first.Fixed != nil && isUndecided(first.Fixed)
+	if !isOpen || !canLowerLimit(&broken.System) || !canLowerLimit(&fixed.System) {
+		return first, nil
+	}
+	broken.System.MaxBehind, fixed.System.MaxBehind = new(0), new(0)
+	broken.Property = first.Broken.Violation.Property
+	second, err := explore(broken, fixed)
+	if err != nil || second.Proof == nil {
+		return first, err
+	}
+	second.Fixed.follow(first.Fixed)
+	return second, nil
+}

@@ -1,0 +1,99 @@
+// Package tcp has the rules of model.Break, for one end of a connection. The stepper and all
+// searches apply them to their own forms of a state. The reference explorer in the tests of package
+// explorer has its own, and checks them.
+//
+// The inbox of an end is a queue of messages with a mark for each break that the end has not noticed.
+// The end receives only the messages before the first mark, and its peer sends behind the last.
+package tcp
+
+import (
+	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Rules are the parts of a system on which the rules depend.
+type Rules struct {
+	Limit      int // of the marks of an end; see model.System.Behind
+	TimersLast bool
+}
+
+// RulesOf returns the rules of a system.
+func RulesOf(sys *model.System) Rules {
+	limit, _ := sys.Behind()
+	return Rules{Limit: limit, TimersLast: sys.TimersLast}
+}
+
+// Process describes the agent at an end.
+type Process struct {
+	Runs    bool // it has neither crashed nor gone down
+	Listens bool // it runs, and has the method Disconnected
+}
+
+// Sides describes a connection from one of its ends, without the messages.
+type Sides struct {
+	Own, Peer Process
+	IsCut     bool // in either direction
+}
+
+// Reaches reports whether the two ends can make a new connection.
+func (s Sides) Reaches() bool { return s.Peer.Runs && !s.IsCut }
+
+// CanSend reports whether what an end sends travels on the latest connection. behind is the number
+// of its marks. A cut can still lose the message.
+func (s Sides) CanSend(behind int) bool { return behind == 0 && (!s.Own.Listens || s.Reaches()) }
+
+// End is the whole state of an end, as far as its moves depend on it.
+type End struct {
+	Sides
+	Behind    int  // the number of marks
+	HasNext   bool // a message is before the first mark
+	HasLatest bool // a message is behind the last mark
+}
+
+// Has reports whether an end has moves with a signal.
+func (r Rules) Has(e End, s connection.Signal) bool {
+	switch s {
+	case connection.Notice:
+		return e.Own.Listens && e.Behind > 0
+	case connection.Idle:
+		return e.Own.Listens && !e.HasLatest && e.CanSend(e.Behind)
+	case connection.Held:
+		return e.Own.Listens && e.Behind > 0 && e.HasLatest
+	case connection.Leave:
+		return !e.Own.Listens && e.Behind > 0
+	case connection.Skip:
+		return e.Own.Listens && e.Behind > 1
+	}
+	return r.TimersLast && e.Behind > 0 && e.HasNext
+}
+
+// HoldsTimers reports whether timers that expire last wait for a message that the end cannot receive
+// yet. They wait for no notice. If the agent can refuse messages, nothing says that it will take this
+// one after its notice.
+func (e End) HoldsTimers(canRefuse bool) bool {
+	return e.Behind > 0 && e.HasLatest && !(e.Own.Listens && canRefuse)
+}
+
+// Permits reports whether an end can have a move of a kind with its next message, or with a signal
+// that it Has. Only the latest connection can break. isWatched says that a version of one of the
+// two agents has the method Disconnected, so that a drop can break it.
+func (e End) Permits(k model.MoveKind, isSignal, isWatched bool) bool {
+	switch {
+	case k == model.HangUp:
+		isTold := e.Own.Listens && e.Behind > 0 // the move then has the signal, and not the message
+		isOfPeer := e.Peer.Runs && !e.Peer.Listens
+		return isOfPeer && isSignal == isTold && (e.HasLatest || isTold && !e.IsCut)
+	case k == model.Disconnect, k == model.Drop && isWatched:
+		return isSignal || e.Behind == 0
+	}
+	return true
+}
+
+// CanForbid reports whether Permits can be false for a kind.
+func CanForbid(k model.MoveKind) bool {
+	return k == model.HangUp || k == model.Disconnect || k == model.Drop
+}
+
+// IsFair reports whether every fair run has the moves with a signal, unless they are faults. The
+// others only lose messages.
+func IsFair(s connection.Signal) bool { return s == connection.Notice || s == connection.Leave }
