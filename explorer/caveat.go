@@ -46,6 +46,9 @@ const (
 	CaveatPlainGo        CaveatKind = "plain-go"        // runs as plain Go differ from those of the search, whose handlers get copies
 	CaveatOtherVersion   CaveatKind = "other-version"   // in a rolling upgrade, the versions disagree about a stand-in's message, or heartbeats
 
+	// Deprecated: No search gives it, because each end of a connection now notices a break by itself; see model.Break.
+	CaveatLateEnd CaveatKind = "late-end"
+
 	// About a sample.
 	CaveatIdleMessages     CaveatKind = "idle-messages"     // no message has changed anything
 	CaveatUnreached        CaveatKind = "unreached"         // a Sometimes property was not reached

@@ -68,9 +68,3 @@ func reductionsNamed(names []string) (list []Reduction) {
 	}
 	return list
 }
-
-// CaveatLateEnd said that a system can see the two ends of a connection notice a break at different
-// times.
-//
-// Deprecated: No search gives it, because each end now notices a break by itself; see model.Break.
-const CaveatLateEnd CaveatKind = "late-end"

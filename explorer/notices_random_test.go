@@ -64,7 +64,9 @@ func TestSymbolicNoticesOnRareSystems(t *testing.T) {
 		"a cut of either direction disconnects":        64,
 	} {
 		t.Run(rule, func(t *testing.T) {
-			if !newSymbolicClaims().compareListening(t, seed) {
+			sys := drawListening(seed)
+			sys.MaxBehind = new(0) // otherwise, some are too large
+			if !newSymbolicClaims().compareOnTCP(t, seed, sys) {
 				t.Error("the system is too large to compare")
 			}
 		})
@@ -88,7 +90,10 @@ func TestANoticeCanBeOnACycle(t *testing.T) {
 }
 
 func (c *symbolicClaims) compareListening(t *testing.T, seed uint64) (isSmall bool) {
-	sys := drawListening(seed)
+	return c.compareOnTCP(t, seed, drawListening(seed))
+}
+
+func (c *symbolicClaims) compareOnTCP(t *testing.T, seed uint64, sys model.System) (isSmall bool) {
 	sys.Boundary = nil
 	if !hasLiveness(&sys) {
 		addRuns(rand.New(rand.NewPCG(seed, 33)), &sys)
@@ -135,32 +140,37 @@ func compareReplays(t *testing.T, sys model.System) {
 // Paths are short, so they alone would show little of the stepper.
 func TestRandomNoticesInTheStepper(t *testing.T) {
 	for seed := range longtest.Scale[uint64](40, 300) {
-		sys, r := drawListening(seed), rand.New(rand.NewPCG(seed, 32))
-		s, err := stepper.New(&sys, 0)
+		compareStepper(t, seed, drawListening(seed))
+	}
+}
+
+// compareStepper makes a random walk in the stepper and in the reference.
+func compareStepper(t *testing.T, seed uint64, sys model.System) {
+	r := rand.New(rand.NewPCG(seed, 32))
+	s, err := stepper.New(&sys, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	at, err := s.Start()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for w := start(&sys, sys.Starts); w.moves < 20 && !w.halted(&sys); {
+		choices, err := s.Moves(at)
+		moves := w.allMoves(&sys)
+		if err != nil || len(choices) != len(moves) || len(at.Envelopes()) != len(w.inFlight) {
+			t.Fatalf("seed %d, move %d: %d moves and %d messages, want %d and %d (%v)",
+				seed, w.moves, len(choices), len(at.Envelopes()), len(moves), len(w.inFlight), err)
+		}
+		if len(moves) == 0 {
+			break
+		}
+		m := moves[r.IntN(len(moves))]
+		c, err := stepper.Find(choices, m.Move.Label(), "")
 		if err != nil {
-			t.Fatal(err)
+			t.Fatalf("seed %d: %s: %v", seed, m.Move.Label(), err)
 		}
-		at, err := s.Start()
-		if err != nil {
-			t.Fatal(err)
-		}
-		for w := start(&sys, sys.Starts); w.moves < 20 && !w.halted(&sys); {
-			choices, err := s.Moves(at)
-			moves := w.allMoves(&sys)
-			if err != nil || len(choices) != len(moves) || len(at.Envelopes()) != len(w.inFlight) {
-				t.Fatalf("seed %d, move %d: %d moves and %d messages, want %d and %d (%v)",
-					seed, w.moves, len(choices), len(at.Envelopes()), len(moves), len(w.inFlight), err)
-			}
-			if len(moves) == 0 {
-				break
-			}
-			m := moves[r.IntN(len(moves))]
-			c, err := stepper.Find(choices, m.Move.Label(), "")
-			if err != nil {
-				t.Fatalf("seed %d: %s: %v", seed, m.Move.Label(), err)
-			}
-			w, at = m.next, c.Next
-		}
+		w, at = m.next, c.Next
 	}
 }
 

@@ -57,9 +57,13 @@ func TestReferenceCountsByHand(t *testing.T) {
 		{"two messages on a bag", pair(1, 2), size{5, 4, 2, 2}},
 		{"in order", with(pair(1, 2), func(s *model.System) { s.Network = model.Fifo }), size{3, 2, 2, 1}},
 		// 0 {1 2}; 1 {2}; 2 {}; and 0 {} and 1 {} without a connection left to break.
+		{"on a connection that may break at both ends at once", with(pair(1, 2), func(s *model.System) {
+			s.Network, s.Budgets, s.MaxBehind = model.TCP, map[model.Budget]int{model.Disconnects: 1}, new(0)
+		}), size{5, 4, 2, 3}},
+		// Those five; 0 {} and 1 {} with a late sender; 0 {1 2}, 1 {2} and 2 {} with a late receiver; and 2 {} after its reconnect.
 		{"on a connection that may break", with(pair(1, 2), func(s *model.System) {
 			s.Network, s.Budgets = model.TCP, map[model.Budget]int{model.Disconnects: 1}
-		}), size{5, 4, 2, 3}},
+		}), size{11, 13, 4, 4}},
 		// They stay: 0, 1 and 2, from each of which both are delivered.
 		{"for ever", with(pair(1, 2), func(s *model.System) { s.Network = model.Set }), size{3, 6, 1, 0}},
 		{"two copies", pair(1, 1), size{3, 2, 2, 1}},

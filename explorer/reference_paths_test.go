@@ -27,6 +27,7 @@ func walk(s *model.System, starts map[model.ID]string, path []trace.Step) (state
 			if m.about != nil {
 				made.Body, made.From = spelt(m.about.Body), m.by
 			}
+			made.MaxBehind = step.MaxBehind // the reference has no bound on the breaks to compare it with
 			if made == step {
 				ahead = append(ahead, m)
 			}

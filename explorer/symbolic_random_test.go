@@ -49,7 +49,9 @@ func TestSymbolicOnRareSystems(t *testing.T) {
 		"a fault can be on a cycle":                         1227,
 	} {
 		t.Run(rule, func(t *testing.T) {
-			if !newSymbolicClaims().compare(t, seed) {
+			sys := drawCovered(seed)
+			sys.MaxBehind = new(0) // otherwise, those on tcp are too large
+			if !newSymbolicClaims().compareDrawn(t, seed, sys) {
 				t.Error("the system is too large to compare")
 			}
 		})

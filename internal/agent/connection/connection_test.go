@@ -10,7 +10,7 @@ func TestPathFilesKeepTheirLabels(t *testing.T) {
 	for s := range Signal(Signals) {
 		got = append(got, s.Kind())
 	}
-	if want := []string{"broken connection", "idle connection", "waiting messages"}; !slices.Equal(got, want) {
+	if want := []string{"broken connection", "idle connection", "waiting messages", "old connection", "next connection", "old messages"}; !slices.Equal(got, want) {
 		t.Errorf("the kinds are %q, want %q", got, want)
 	}
 }

@@ -153,7 +153,7 @@ func Length(v *explorer.Violation) string {
 	if v.LoopFrom == nil {
 		return "after " + plural(v.Moves-walk.Hidden(v.Path), "move")
 	}
-	before := *v.LoopFrom - walk.Hidden(v.Path[:min(*v.LoopFrom, len(v.Path))])
+	before := *v.LoopFrom - walk.Hidden(v.Path[:max(0, min(*v.LoopFrom, len(v.Path)))])
 	loop := len(v.Path) - walk.Hidden(v.Path) - before
 	if before == 0 {
 		return "in a loop of " + plural(loop, "move")
