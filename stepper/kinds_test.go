@@ -124,6 +124,12 @@ func TestEveryKindOfMove(t *testing.T) {
 			}
 		})
 	}
+	s, st := start(t, hailers())
+	for _, before := range []string{"send 2", "Restart 1"} { // a hang-up and a reconnect can follow
+		for _, c := range moves(t, s, walk(t, s, st, before)) {
+			met[c.Move.Kind] = true
+		}
+	}
 	for _, k := range model.MoveKinds() {
 		isOfVersions := k == model.RollForward || k == model.RollBack                         // package rolling tests these
 		if !met[k] && !isOfVersions && !k.Global() && k != model.Recover && k != model.Miss { // see TestPartitionsAndTime and TestSlowRestart
@@ -241,7 +247,8 @@ func TestWhatIsLostWithAProcess(t *testing.T) {
 		{model.Fifo, []string{"Restart 2", "Crash 2"}, []string{"1->1 x", "1->2 a", "1->2 b"}},
 		{model.TCP, []string{"Restart 2"}, []string{"1->1 x", "2->2 back"}},
 		{model.TCP, []string{"Crash 2"}, []string{"1->1 x"}},
-		{model.TCP, []string{"{Note;1->2}", "ring 2", "Disconnect {Note;2->1}"}, []string{"1->1 x"}}, // b is lost, too
+		{model.TCP, []string{"{Note;1->2}", "ring 2", "Disconnect {Note;2->1}"}, []string{"1->1 x", "1->2 b"}}, // agent 2 has not noticed
+		{model.TCP, []string{"{Note;1->2}", "ring 2", "Disconnect {Note;2->1}", leave}, []string{"1->1 x"}},
 	} {
 		sys := keepers("2:a 1:x 2:b")
 		sys.Network, sys.Budgets = c.network, nil
