@@ -1,0 +1,198 @@
+package explorer_test
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/model"
+)
+
+type leaseState struct {
+	IsGranted, IsRevoked bool
+	Time                 model.Countdown
+}
+
+// lessor grants agent 2 a lease. After a restart, it waits until that must have ended, and revokes it.
+type lessor struct{ scripted[leaseState, int] }
+
+func (lessor) Persist(s leaseState) leaseState { return leaseState{IsGranted: s.IsGranted} }
+
+func (lessor) Restart(_ model.ID, _ []model.ID, _ int, s leaseState) (leaseState, []model.Message[int]) {
+	s.Time.Start()
+	return s, nil
+}
+
+func leaseOverTCP() model.System {
+	countdown := func(s *leaseState) *model.Countdown { return &s.Time }
+	var one lessor
+	one.actions = action("grant", func(s leaseState) (leaseState, []model.Message[int], bool) {
+		return leaseState{IsGranted: true}, send(2, 0), s == leaseState{}
+	})
+	one.actions = append(one.actions, model.Expiry("revoke", 4, countdown, func(s leaseState) (leaseState, []model.Message[int]) {
+		s.IsRevoked = true
+		return s, nil
+	}))
+	two := scripted[leaseState, int]{
+		actions: []model.Action[leaseState, int]{model.Expiry[leaseState, int]("end", 2, countdown, nil)},
+		receive: func(s leaseState, _ model.Message[int]) (leaseState, []model.Message[int]) {
+			s.Time.Start()
+			return s, nil
+		},
+	}
+	sys := systemOf(model.Of(one), model.Of(two))
+	sys.Network, sys.Restart, sys.Budgets = model.TCP, []model.ID{1}, map[model.Budget]int{model.Restarts: 1}
+	sys.Properties = []model.Property{always(func(v model.View) bool {
+		return !model.StateOf[leaseState](v, 1).IsRevoked || !model.StateOf[leaseState](v, 2).Time.Running()
+	})}
+	return sys
+}
+
+// No agent has the method Disconnected. The grant arrives long after the restart of its sender.
+func TestALeaseOutlastsARestart(t *testing.T) {
+	sys := leaseOverTCP()
+	if r := explore(t, sys, explorer.Options{}); r.Verdict != explorer.Violated {
+		t.Errorf("the verdict is %s", r.Verdict)
+	}
+	sys.MaxBehind = new(0)
+	if r := explore(t, sys, explorer.Options{}); r.Verdict != explorer.Holds {
+		t.Errorf("with the limit 0, the verdict is %s", r.Verdict)
+	}
+}
+
+// returner counts its first three restarts, and tells agent 2 of the first.
+type returner struct{ scripted[int, int] }
+
+func (returner) Persist(n int) int { return n }
+
+func (returner) Restart(_ model.ID, _ []model.ID, _, n int) (int, []model.Message[int]) {
+	if n == 0 {
+		return 1, send(2, 1)
+	}
+	return min(n+1, 3), nil
+}
+
+// returning returns a system without a budget. Its observer has the number of restarts before the delivery.
+func returning() model.System {
+	sys := systemOf(model.Of(returner{}), model.Of(scripted[int, int]{}))
+	sys.Network, sys.Restart = model.TCP, []model.ID{1}
+	type seen struct{ Restarts, BeforeDelivery int }
+	sys.Observer = model.Observe(seen{}, func(s seen, e model.Event) seen {
+		switch e.Move.Kind {
+		case model.Restart:
+			s.Restarts = e.After.(int)
+		case model.Deliver:
+			s.BeforeDelivery = s.Restarts
+		}
+		return s
+	})
+	sys.Properties = []model.Property{always(func(v model.View) bool { return model.ObserverOf[seen](v).BeforeDelivery < 3 })}
+	return sys
+}
+
+func TestThreeBreaks(t *testing.T) {
+	sys := returning()
+	if r := explore(t, sys, explorer.Options{}); r.Verdict != explorer.Violated {
+		t.Errorf("with the default limit, the verdict is %s", r.Verdict)
+	}
+	sys.MaxBehind = new(1)
+	if r := explore(t, sys, explorer.Options{}); r.Verdict != explorer.Holds {
+		t.Errorf("with the limit 1, the verdict is %s", r.Verdict)
+	}
+}
+
+const breaksAtOnce = "a connection breaks at both ends at once"
+
+func TestOnlyALimitThatTheFaultsCanExceedIsAssumed(t *testing.T) {
+	for _, c := range []struct {
+		restarts int // -1: any number
+		limit    *int
+		want     string
+	}{
+		{3, nil, ""},
+		{3, new(3), ""},
+		{0, new(0), ""},
+		{3, new(0), breaksAtOnce},
+		{2, new(1), "no agent is more than 1 connection behind its peer"},
+		{-1, nil, "no agent is more than 2 connections behind its peer"},
+		{-1, new(4), "no agent is more than 4 connections behind its peer"},
+	} {
+		sys := returning()
+		sys.MaxBehind, sys.Properties = c.limit, []model.Property{always(func(v model.View) bool { return floorOf(v) < 4 })}
+		if c.restarts >= 0 {
+			sys.Budgets = map[model.Budget]int{model.Restarts: c.restarts}
+		}
+		if got := strings.Join(explore(t, sys, explorer.Options{}).Assumptions, "; "); got != c.want {
+			t.Errorf("with %d restarts, the assumptions are %q, want %q", c.restarts, got, c.want)
+		}
+	}
+}
+
+// The release before the limit has made these counts.
+func TestStableCountsKeepTheLimit0(t *testing.T) {
+	r := explore(t, leaseOverTCP(), explorer.Options{StableCounts: true})
+	if r.States != 24 || r.Transitions != 27 || !slices.Contains(r.Assumptions, breaksAtOnce) {
+		t.Errorf("%d states and %d transitions, assuming %q", r.States, r.Transitions, r.Assumptions)
+	}
+	sys := leaseOverTCP()
+	sys.MaxBehind = new(1)
+	if r := explore(t, sys, explorer.Options{StableCounts: true}); r.Verdict != explorer.Violated {
+		t.Errorf("with a limit of its own, the verdict is %s", r.Verdict)
+	}
+}
+
+func TestACheckpointKeepsTheLimit0(t *testing.T) {
+	atOnce := leaseOverTCP()
+	atOnce.MaxBehind = new(0)
+	want := explore(t, atOnce, explorer.Options{})
+	hasNote := func(r *explorer.Report) bool {
+		return strings.Contains(strings.Join(r.Notes, "\n"), "a new search checks more")
+	}
+	for _, members := range []int{1, 2} {
+		file := filepath.Join(t.TempDir(), "search")
+		resume := func(o explorer.Options) *explorer.Report {
+			o.Resume = file
+			if members == 1 {
+				return explore(t, leaseOverTCP(), o)
+			}
+			r, err := exploreTogether(t, leaseOverTCP(), o, newExchange(members))
+			if err != nil {
+				t.Fatal(err)
+			}
+			return r
+		}
+		cutAt(t, atOnce, explorer.Options{}, 3, file)
+		if r := resume(explorer.Options{Checkpoint: file, MaxStates: 8}); r.Complete || !hasNote(r) {
+			t.Errorf("%d members: the second part is %s, with the notes %q", members, r.Verdict, r.Notes)
+		}
+		r := resume(explorer.Options{})
+		if r.Verdict != explorer.Holds || r.States != want.States || !hasNote(r) || !slices.Contains(r.Assumptions, breaksAtOnce) {
+			t.Errorf("%d members: %s in %d states, want %d; notes %q, assuming %q", members, r.Verdict, r.States, want.States, r.Notes, r.Assumptions)
+		}
+		cutAt(t, leaseOverTCP(), explorer.Options{}, 3, file)
+		if r := resume(explorer.Options{}); r.Verdict != explorer.Violated || hasNote(r) {
+			t.Errorf("%d members: a new checkpoint gives %s, with the notes %q", members, r.Verdict, r.Notes)
+		}
+	}
+}
+
+// Each process of agent 1 can leave a message on its connection, so a late end has 2^40 inboxes.
+func TestAProofThatIsTooLargeGetsTheLimit0(t *testing.T) {
+	longtest.Require(t)
+	sender := scripted[int, int]{actions: action("send", func(n int) (int, []model.Message[int], bool) { return 1, send(2, 0), n == 0 })}
+	receiver := scripted[int, int]{receive: func(n int, _ model.Message[int]) (int, []model.Message[int]) { return 1 - n, nil }}
+	sys := systemOf(model.Of(sender), model.Of(receiver))
+	sys.Network, sys.Wipe, sys.Budgets = model.TCP, []model.ID{1}, map[model.Budget]int{model.Wipes: 40}
+	sys.Properties = []model.Property{always(func(v model.View) bool { return len(v.InFlight()) <= 41 })}
+	r, err := explorer.ExploreCopies(t.Context(), sys, explorer.Options{Effort: 1, Aim: explorer.AimAtHolds, Workers: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	isSampled := strings.Contains(strings.Join(r.Notes, "\n"), "only sampled")
+	if r.Verdict != explorer.Holds || !slices.Equal(r.Assumptions, []string{breaksAtOnce}) || !isSampled {
+		t.Errorf("the verdict is %s, assuming %q, with the notes %q", r.Verdict, r.Assumptions, r.Notes)
+	}
+}
