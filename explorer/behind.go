@@ -1,7 +1,6 @@
 package explorer
 
 import (
-	"context"
 	"encoding/json"
 	"time"
 
@@ -94,18 +93,6 @@ func withoutTime(o Options, began time.Time) Options {
 	return o
 }
 
-// proveAtOnce spends another effort on a system with the limit 0. It returns that report if it is a
-// proof, and otherwise the first.
-func proveAtOnce(ctx context.Context, sys model.System, o Options, mode mode, first *Report) (*Report, error) {
-	sys.MaxBehind = new(0)
-	second, err := exploreIn(ctx, sys, o, mode)
-	if err != nil || second.Verdict != Holds && second.Verdict != Violated {
-		return first, err
-	}
-	second.follow(first)
-	return second, nil
-}
-
 // follow adds to the report of an effort with the limit 0 what the effort before it has done.
 func (r *Report) follow(first *Report) {
 	r.Seconds += first.Seconds
@@ -117,7 +104,8 @@ func (r *Report) follow(first *Report) {
 	}
 }
 
-// proveFixAtOnce is proveAtOnce for twins. Only a bug that needs no late end can be proved fixed so.
+// proveFixAtOnce searches twins again with the limit 0, if the first report has no proof. Only
+// a bug that needs no late end can be proved fixed so.
 func proveFixAtOnce(first *TwinsReport, broken, fixed Twin, explore func(broken, fixed Twin) (*TwinsReport, error)) (*TwinsReport, error) {
 	isOpen := first.Proof == nil && first.Fixed != nil && isUndecided(first.Fixed)
 	if !isOpen || !canLowerLimit(&broken.System) || !canLowerLimit(&fixed.System) {

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -181,13 +180,12 @@ func TestACheckpointKeepsTheLimit0(t *testing.T) {
 
 // Each process of agent 1 can leave a message on its connection, so a late end has 2^40 inboxes.
 func TestAProofThatIsTooLargeGetsTheLimit0(t *testing.T) {
-	longtest.Require(t)
 	sender := scripted[int, int]{actions: action("send", func(n int) (int, []model.Message[int], bool) { return 1, send(2, 0), n == 0 })}
 	receiver := scripted[int, int]{receive: func(n int, _ model.Message[int]) (int, []model.Message[int]) { return 1 - n, nil }}
 	sys := systemOf(model.Of(sender), model.Of(receiver))
 	sys.Network, sys.Wipe, sys.Budgets = model.TCP, []model.ID{1}, map[model.Budget]int{model.Wipes: 40}
 	sys.Properties = []model.Property{always(func(v model.View) bool { return len(v.InFlight()) <= 41 })}
-	r, err := explorer.ExploreCopies(t.Context(), sys, explorer.Options{Effort: 1, Aim: explorer.AimAtHolds, Workers: 1})
+	r, err := explorer.SpendEffort(t.Context(), sys, explorer.Options{Effort: 1, Aim: explorer.AimAtHolds, Workers: 1}, littleWork)
 	if err != nil {
 		t.Fatal(err)
 	}

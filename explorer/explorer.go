@@ -95,7 +95,7 @@ func exploreIn(ctx context.Context, sys model.System, o Options, mode mode) (*Re
 	o = withImplied(&sys, o.withDefaults())
 	sys = withStableLimit(sys, o)
 	if o.Effort != 0 {
-		return spendEffort(ctx, sys, o, mode)
+		return spendEffort(ctx, sys, o, effort.Unit, mode)
 	}
 	resumed, isAtOnce, err := withLimitOfCheckpoint(sys, o)
 	if err != nil {
@@ -123,17 +123,24 @@ func exploreIn(ctx context.Context, sys model.System, o Options, mode mode) (*Re
 	return r, err
 }
 
-// spendEffort is exploreIn with Options.Effort.
-func spendEffort(ctx context.Context, sys model.System, o Options, mode mode) (*Report, error) {
-	x, err := newSpender(ctx, &sys, o, effort.Unit)
+// spendEffort is exploreIn with Options.Effort. unit is effort.Unit, except in tests.
+func spendEffort(ctx context.Context, sys model.System, o Options, unit search.Work, mode mode) (*Report, error) {
+	x, err := newSpender(ctx, &sys, o, unit)
 	if err != nil {
 		return nil, err
 	}
-	r, err := x.spend(mode)
-	if err != nil || !deservesLowerLimit(&sys, o, r) {
-		return r, err
+	first, err := x.spend(mode)
+	if err != nil || !deservesLowerLimit(&sys, o, first) {
+		return first, err
 	}
-	return proveAtOnce(ctx, sys, withoutTime(o, x.started), mode, r)
+	atOnce := sys
+	atOnce.MaxBehind = new(0)
+	second, err := spendEffort(ctx, atOnce, withoutTime(o, x.started), unit, mode)
+	if err != nil || second.Verdict != Holds && second.Verdict != Violated {
+		return first, err
+	}
+	second.follow(first)
+	return second, nil
 }
 
 // exploreAgain searches from the start, in place of a checkpoint whose states cannot be used. The

@@ -59,6 +59,11 @@ func ExploreWithWork(ctx context.Context, sys model.System, o Options, work int6
 	return x.spend(onlyCopies)
 }
 
+// SpendEffort is Explore with an effort whose unit is some work.
+func SpendEffort(ctx context.Context, sys model.System, o Options, work int64) (*Report, error) {
+	return spendEffort(sweeps.Scope(ctx), sys, o.withDefaults(), search.Work(work), onlyCopies)
+}
+
 func spenderWith(ctx context.Context, sys *model.System, o Options, unit search.Work, only []schedule.Kind) (*spender, error) {
 	o.Effort, o.HandlerTime, o.Workers = max(1, o.Effort), cmp.Or(o.HandlerTime, call.DefaultLimit), max(1, o.Workers)
 	depth := o.Depth

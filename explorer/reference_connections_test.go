@@ -66,11 +66,17 @@ func (w world) canSend(s *model.System, e pairEnd) bool {
 	return !w.isLate(e) && (!w.listens(s, e[0]) || w.reaches(s, e))
 }
 
-// canHangUp reports whether the peer of an end can break the latest connection, and leave it behind.
-func (w world) canHangUp(s *model.System, e pairEnd) bool {
-	_, latest := w.mail(e)
-	isToldAgain := w.listens(s, e[0]) && w.isLate(e) && w.reaches(s, e)
-	return w.runs(e[1]) && !w.listens(s, e[1]) && (latest > 0 || isToldAgain)
+// canLoseIdle reports whether an end without a message can be the first to notice a disconnect.
+func (w world) canLoseIdle(s *model.System, e pairEnd) bool {
+	switch {
+	case mostBehind(s) == 0:
+		return w.listens(s, e[0]) && w.canSend(s, e)
+	case w.listens(s, e[0]):
+		return w.reaches(s, e)
+	case w.listens(s, e[1]):
+		return w.reaches(s, e) && !w.isLate(e)
+	}
+	return w.runs(e[1]) && !w.isLate(e)
 }
 
 // isBlocked reports whether the first message of a queue, or any other of a bag or set, has no move of a kind.
@@ -78,8 +84,6 @@ func (w world) isBlocked(s *model.System, kind model.MoveKind, m model.Message[a
 	e := pairEnd{m.To, m.From}
 	own, _ := w.mail(e)
 	switch {
-	case kind == model.HangUp:
-		return own == 0 || w.isLate(e) && w.listens(s, m.To) || !w.canHangUp(s, e)
 	case !w.isLate(e):
 		return w.isCut(s, m)
 	case kind == model.Drop:
@@ -103,13 +107,13 @@ func (w world) holdsTimers(s *model.System) bool {
 func (w world) connectionMoves(s *model.System, kind model.MoveKind, id model.ID) (all []moved) {
 	for _, peer := range s.Population() {
 		e, listens := pairEnd{id, peer}, w.listens(s, id)
-		if peer == id || kind == model.HangUp && !w.canHangUp(s, e) {
+		if peer == id {
 			continue
 		}
 		own, latest := w.mail(e)
 		for signal, isPresent := range []bool{
 			connection.Notice: listens && w.isLate(e),
-			connection.Idle:   listens && w.canSend(s, e) && latest == 0,
+			connection.Idle:   latest == 0 && w.canLoseIdle(s, e),
 			connection.Held:   listens && w.isLate(e) && latest > 0,
 			connection.Leave:  !listens && w.isLate(e),
 			connection.Skip:   listens && len(w.broken[e]) > 1,
@@ -180,8 +184,6 @@ func (w *world) reconnect(s *model.System, m model.Move) {
 		w.abandon(e, 2, true)
 	case m.Body == any(connection.Drain):
 		w.abandon(e, 1, true)
-	case m.Kind == model.HangUp:
-		w.breakPair(s, m.From, m.To, cause{first: m.From, isForced: true})
 	case m.Kind == model.Drop, m.Kind == model.Disconnect:
 		w.breakPair(s, m.From, m.To, cause{first: m.To, isForced: m.Kind == model.Disconnect})
 	default:

@@ -60,10 +60,10 @@ func TestReferenceCountsByHand(t *testing.T) {
 		{"on a connection that may break at both ends at once", with(pair(1, 2), func(s *model.System) {
 			s.Network, s.Budgets, s.MaxBehind = model.TCP, map[model.Budget]int{model.Disconnects: 1}, new(0)
 		}), size{5, 4, 2, 3}},
-		// Those five; 0 {} and 1 {} with a late sender; 0 {1 2}, 1 {2} and 2 {} with a late receiver; and 2 {} after its reconnect.
+		// Those five; 0 {}, 1 {} and 2 {} with a late sender; 0 {1 2}, 1 {2} and 2 {} with a late receiver; and 2 {} after a reconnect.
 		{"on a connection that may break", with(pair(1, 2), func(s *model.System) {
 			s.Network, s.Budgets = model.TCP, map[model.Budget]int{model.Disconnects: 1}
-		}), size{11, 13, 4, 4}},
+		}), size{12, 16, 4, 3}},
 		// They stay: 0, 1 and 2, from each of which both are delivered.
 		{"for ever", with(pair(1, 2), func(s *model.System) { s.Network = model.Set }), size{3, 6, 1, 0}},
 		{"two copies", pair(1, 1), size{3, 2, 2, 1}},

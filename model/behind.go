@@ -88,20 +88,6 @@ func hasLateEnds(s *System, _ ID) bool {
 	return limit > 0
 }
 
-// canHangUp reports whether a disconnect can leave its receiver behind. An agent with the method
-// Disconnected needs no HangUp, because it has a Disconnect for each state of its end.
-func canHangUp(s *System, to ID) bool {
-	if s.Budgets[Disconnects] == 0 || s.MaxBehind != nil && *s.MaxBehind == 0 {
-		return false
-	}
-	for i, n := range s.Agents {
-		if ID(i+1) != to && (n.Versions() != nil || !n.listens()) {
-			return true
-		}
-	}
-	return false
-}
-
 func reconnect(_ Site, l Local, m Message[any]) []Outcome {
 	return []Outcome{{Move: Move{Kind: Reconnect, From: m.From, To: m.To, Body: m.Body}, Next: l}}
 }

@@ -28,7 +28,7 @@ import (
 // else, including what Disconnected sends, travels on the connection that the agent then uses.
 //
 // To observers, a Break is the Body of a Notice, and of each fault that concerns a connection in
-// place of one message.
+// place of one message. A Disconnect can be such a fault even if no agent has the method.
 type Break struct {
 	Peer ID
 }
@@ -81,7 +81,7 @@ func (k MoveKind) takes(body any) bool {
 	case !isSignal:
 		return k != Notice && k != Reconnect
 	case signal == connection.Notice:
-		return k == Notice || k == Interrupt || k == PowerInterrupt || k == HangUp
+		return k == Notice || k == Interrupt || k == PowerInterrupt
 	case signal == connection.Held:
 		return k == Disconnect || k == Drop
 	case signal == connection.Idle:

@@ -86,16 +86,9 @@ const (
 	// runs have it.
 	Notice
 
-	// The next two kinds exist because the two ends of a connection notice a break at different
-	// times; see Break.
-
 	// Reconnect lets an agent go on to a later connection to From, or lose what is left on a broken
-	// one. It changes no agent. Observers, fairness classes and a Stop do not see it.
+	// one; see Break. It changes no agent. Observers, fairness classes and a Stop do not see it.
 	Reconnect
-
-	// HangUp is a Disconnect that the sender of a message notices first, so the message can still
-	// arrive. Observers and a Stop see a Disconnect.
-	HangUp
 )
 
 // moveKinds defines who can make each kind of move, what it does, and how it is written.
@@ -178,7 +171,7 @@ var moveKinds = [...]moveKind{
 		fault:    true,
 		fate:     func(Network) Fate { return Breaks },
 		subject:  func(s *System, _ ID) bool { return s.Budgets[Disconnects] > 0 },
-		outcomes: disconnect(Disconnect),
+		outcomes: disconnect,
 		label:    func(m Move) string { return "Disconnect " + deliveryLabel(m) },
 	},
 	Interrupt: {
@@ -320,16 +313,6 @@ var moveKinds = [...]moveKind{
 		subject:  hasLateEnds,
 		outcomes: reconnect,
 		label:    func(m Move) string { return "Reconnect " + deliveryLabel(m) },
-	},
-	HangUp: {
-		name:     "connection-hang-up",
-		does:     "is left on a broken connection",
-		message:  true,
-		fault:    true,
-		fate:     func(Network) Fate { return Breaks },
-		subject:  canHangUp,
-		outcomes: disconnect(HangUp),
-		label:    func(m Move) string { return "Hang up " + deliveryLabel(m) },
 	},
 }
 

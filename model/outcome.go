@@ -162,14 +162,12 @@ func crash(at Site, l Local, _ Message[any]) []Outcome {
 // allStopped returns the timing of a move that ends the process of the agent.
 func (at Site) allStopped() Timing { return Timing{Stopped: 1<<len(Countdowns(at.Node)) - 1} }
 
-// disconnect returns the outcome of a move that breaks a connection. An agent has none to itself.
-func disconnect(k MoveKind) func(Site, Local, Message[any]) []Outcome {
-	return func(at Site, l Local, m Message[any]) []Outcome {
-		if m.From == m.To {
-			return nil
-		}
-		return networkOnly(k, Disconnects)(at, l, m)
+// disconnect: an agent has no connection to itself.
+func disconnect(at Site, l Local, m Message[any]) []Outcome {
+	if m.From == m.To {
+		return nil
 	}
+	return networkOnly(Disconnect, Disconnects)(at, l, m)
 }
 
 // networkOnly returns the outcome of a move that changes only the network.

@@ -96,9 +96,6 @@ func (m Move) seen() Move {
 	if connection.IsSignal(m.Body) {
 		m.Body = Break{Peer: m.From}
 	}
-	if m.Kind == HangUp {
-		m.Kind = Disconnect
-	}
 	m.Choice = ""
 	m.Action = version.SeenAction(m.Action)
 	if m.Kind != RollForward && m.Kind != RollBack {

@@ -125,7 +125,7 @@ func TestEveryKindOfMove(t *testing.T) {
 		})
 	}
 	s, st := start(t, hailers())
-	for _, before := range []string{"send 2", "Restart 1"} { // a hang-up and a reconnect can follow
+	for _, before := range []string{"send 2", "Restart 1"} { // a reconnect can follow the restart
 		for _, c := range moves(t, s, walk(t, s, st, before)) {
 			met[c.Move.Kind] = true
 		}

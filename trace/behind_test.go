@@ -106,3 +106,5 @@ func TestLabelsOfBothRules(t *testing.T) {
 		t.Errorf("%s, %v", o, err)
 	}
 }
+
+func TestDebuggingLabelsWithALateEnd(t *testing.T) { wantToFail(t, returning("oldnew"), lateLabels) }

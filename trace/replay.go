@@ -63,7 +63,8 @@ type Outcome struct {
 // If a step is marked AsPlainGo, the whole path is replayed as plain Go. A path without steps is tried in both ways.
 //
 // On tcp, the steps also say how far an end can be behind its peer. If none does, a connection breaks
-// at both ends at once. A list of labels that is not possible so gets the limit of the system.
+// at both ends at once. A list of labels gets the limit of the system if it needs that to fail, or to
+// be possible.
 //
 // Replay finds the move of a step by its label, and by its body if several messages have
 // that label. It ignores the step's remaining fields, and the path's setting. It returns an
@@ -108,16 +109,19 @@ func (r Replayer) replay(sys *model.System, p Path, skipped *[]string) (Outcome,
 	limited := *sys
 	limited.MaxBehind = new(p.MaxBehind())
 	hasOnlyLabels := !slices.ContainsFunc(p.Steps, func(step Step) bool { return step.Move != "" })
-	if hasOnlyLabels && !isPossible(&limited, p) && isPossible(sys, p) {
+	if hasOnlyLabels && weightIn(sys, p) > weightIn(&limited, p) {
 		return r.replayIn(sys, p, skipped)
 	}
 	return r.replayIn(&limited, p, skipped)
 }
 
-// isPossible reports whether a system can make the moves of a path.
-func isPossible(sys *model.System, p Path) bool {
+// weightIn is highest if a path fails in a system, and lowest if it is not possible there.
+func weightIn(sys *model.System, p Path) int {
 	o, err := Replayer{}.replayIn(sys, p, nil)
-	return err == nil && o.Verdict != Diverged
+	if err != nil {
+		return 0
+	}
+	return slices.Index([]Verdict{Diverged, Fixed, StillFails}, o.Verdict)
 }
 
 func (r Replayer) replayIn(sys *model.System, p Path, skipped *[]string) (Outcome, error) {

@@ -46,14 +46,38 @@ func nextMove(s *stepper.Stepper, at stepper.State, steps []trace.Step) (stepper
 		return stepper.Choice{}, err
 	}
 	for _, c := range choices {
-		if c.Move.Body == any(connection.Leave) && c.Move.To == steps[0].To && !isAwaited(c.Move, choices, steps) {
+		if c.Move.Kind == model.Reconnect && c.Move.To == steps[0].To && comesFirst(s, at, c.Move, choices, steps) {
 			return c, nil
 		}
 	}
 	return stepper.Find(choices, steps[0].Label, steps[0].Body)
 }
 
-// isAwaited reports whether the next delivery on the link of a reconnect is among the possible moves.
+// comesFirst reports whether a reconnect must precede some steps. One notice stands for two breaks
+// if too few are left, unless the connection between them delivers a message.
+func comesFirst(s *stepper.Stepper, at stepper.State, reconnect model.Move, choices []stepper.Choice, steps []trace.Step) bool {
+	if reconnect.Body == any(connection.Leave) {
+		return !isAwaited(reconnect, choices, steps)
+	}
+	notice, err := stepper.Find(choices, steps[0].Label, "")
+	if err != nil || notice.Move.Kind != model.Notice || notice.Move.From != reconnect.From || notice.Panic != nil {
+		return false
+	}
+	notices := 0
+	for _, step := range steps {
+		if step.From != reconnect.From || step.To != reconnect.To {
+			continue
+		}
+		if step.Move != model.Notice.String() {
+			break
+		}
+		notices++
+	}
+	later, _ := s.Moves(notice.Next) // an error comes again with the next step
+	return notices < len(at.Connections(reconnect.To, reconnect.From))-1 && !isAwaited(reconnect, later, steps)
+}
+
+// isAwaited reports whether the next delivery on the link of a reconnect is among some moves.
 func isAwaited(reconnect model.Move, choices []stepper.Choice, steps []trace.Step) bool {
 	next := slices.IndexFunc(steps, func(s trace.Step) bool {
 		return s.Move == model.Deliver.String() && s.From == reconnect.From && s.To == reconnect.To

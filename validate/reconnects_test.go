@@ -18,6 +18,7 @@ func TestAPathWithALateEnd(t *testing.T) {
 		{"2", "swr2", "wr2"},
 		{"2", "swsr2r", "wr2r"},
 		{"2", "swwsr22r", "wwr22r"},
+		{"2", "swwsr2r", "wwr2r"}, // one notice for two breaks
 		{"1", "swsrr", "wrr"},
 	} {
 		sys := speakers(c.told)

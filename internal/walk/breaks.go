@@ -14,27 +14,22 @@ import (
 
 // This file tells what broken connections do.
 
-// isOfConnection reports whether a move concerns a connection, and no message.
-func isOfConnection(m model.Move) bool { return connection.IsSignal(m.Body) || m.Kind == model.HangUp }
-
-// connectionText returns the agent that acts in a move with one of its connections, and what it does.
-func connectionText(sys *model.System, m model.Move) (agent model.ID, text string) {
+// signalText returns what an agent does in a move with one of its connections.
+func signalText(sys *model.System, m model.Move) string {
 	peer := nameOf(sys, m.From)
 	switch {
-	case m.Kind == model.HangUp:
-		return m.From, "loses its connection to " + nameOf(sys, m.To)
 	case m.Kind == model.Drop:
-		return m.To, "loses a message from " + peer + ", and so the connection"
+		return "loses a message from " + peer + ", and so the connection"
 	case m.Body == connection.Leave:
-		return m.To, "takes its next connection to " + peer
+		return "takes its next connection to " + peer
 	case m.Kind == model.Reconnect:
-		return m.To, "loses old messages from " + peer
+		return "loses old messages from " + peer
 	case m.Body != connection.Notice:
-		return m.To, "loses its connection to " + peer
+		return "loses its connection to " + peer
 	case m.Kind == model.Notice:
-		return m.To, "notices the break with " + peer
+		return "notices the break with " + peer
 	}
-	return m.To, "notices the break with " + peer + ", " + m.Does()
+	return "notices the break with " + peer + ", " + m.Does()
 }
 
 // hasEnds reports whether the stepper's rules of connections decide what a link loses.

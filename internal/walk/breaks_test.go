@@ -126,7 +126,7 @@ func TestAStoryExplainsABreak(t *testing.T) {
 		{0, []string{"Restart 1", "send 2"}, "(agent 2 has not noticed yet)|"},
 		{0, []string{"Restart 1", leave, delivery}, "|"},
 		{0, []string{"Restart 1", leave, "Restart 1", delivery}, "|(agent 2 has not noticed yet)|(sent in move 1; its connection broke in move 2)"},
-		{0, []string{"send 1", "Hang up " + delivery, delivery}, "|(agent 2 has not noticed yet)|(sent in move 1; its connection broke in move 2)"},
+		{0, []string{"send 1", "Disconnect {idle connection;2->1}", delivery}, "|(agent 2 has not noticed yet)|(sent in move 1; its connection broke in move 2)"},
 		{2, []string{"Restart 1", "Notice 1->2", delivery}, "||"},
 		{2, []string{"Disconnect {idle connection;2->1}", "send 2"}, "(agent 2 has not noticed yet)|"},
 	} {

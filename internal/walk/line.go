@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/values/canonical"
@@ -102,9 +103,8 @@ func (w Words) StepOf(m model.Move) story.Step {
 		l.Who = "time"
 	case m.Kind.Global():
 		l.Who, l.What = "network", cutText(w.sys, m)
-	case isOfConnection(m):
-		l.Agent, l.What = connectionText(w.sys, m)
-		l.Who = nameOf(w.sys, l.Agent)
+	case connection.IsSignal(m.Body):
+		l.Who, l.What = nameOf(w.sys, m.To), signalText(w.sys, m)
 	case m.Kind.OfMessage():
 		l.What = strings.TrimSpace(w.textOf(messageOf(m)) + " " + l.What)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/audit"
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
@@ -173,7 +174,7 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 	s, m, at, number := w.stepper, choice.Move, w.end, len(w.effects)+1
 	step, labels := w.StepOf(m), trace.StepOf(s, choice)
 	step.Label, step.State = labels.Text(), labels.State
-	if m.Kind.OfMessage() && !isOfConnection(m) {
+	if m.Kind.OfMessage() && !connection.IsSignal(m.Body) {
 		messages.apply(m.Kind, w.SentOf(messageOf(m)), &step, number)
 		ofSender := w.wordsAfter(step.Sent)
 		received := ofSender.SentOf(messageOf(m))

@@ -153,7 +153,7 @@ func (c *Connections) WithSignals(heads []uint32, w *Wires) []uint32 {
 	for i := range c.Ends {
 		e := &c.Ends[i]
 		behind := c.behind(e, w)
-		if behind == 0 && !c.table.Agents[e.Agent].States[w.States[e.Agent]].Listens {
+		if behind == 0 && !c.Rules.BreaksAnyIdle() && !c.table.Agents[e.Agent].States[w.States[e.Agent]].Listens {
 			continue // this is most ends of most states
 		}
 		if behind > 0 && e.Slot != NoSlot {

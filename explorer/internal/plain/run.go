@@ -94,7 +94,8 @@ func (r *run) sources() (own, faults []source) {
 			}
 		}
 		for _, id := range population {
-			if k.OfMessage() && k != model.Reconnect && !model.Notice.Concerns(sys, id) { // it has no other moves with its connections
+			isOfAnyEnd := (k == model.Reconnect || k == model.Disconnect) && model.Reconnect.Concerns(sys, id)
+			if k.OfMessage() && !isOfAnyEnd && !model.Notice.Concerns(sys, id) { // it has no such moves with its connections
 				continue
 			}
 			if k.Concerns(sys, id) || r.isPossibleAtAll(k) {

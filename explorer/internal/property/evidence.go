@@ -182,7 +182,6 @@ var faultOfMove = [...]model.Budget{
 	model.Drop:              model.Drops,
 	model.Duplicate:         model.Duplicates,
 	model.Disconnect:        model.Disconnects,
-	model.HangUp:            model.Disconnects,
 	model.PowerFailure:      model.PowerFailures,
 	model.PowerInterrupt:    model.PowerFailures,
 	model.PowerInterruptAct: model.PowerFailures,

@@ -8,10 +8,10 @@ package connection
 // Signal takes the place of a message's body.
 type Signal uint8
 
-// The signals. Only an agent with the method Disconnected gets the first three.
+// The signals. Only an agent with the method Disconnected gets Notice and Held.
 const (
 	Notice Signal = iota // the connection has broken, and the agent is yet to be told
-	Idle                 // the connection is up, and has no message for the agent; it can still break
+	Idle                 // the latest connection has no message for the agent; it can still break
 	Held                 // the messages of the latest connection wait behind a Notice; they can be lost, but not delivered
 
 	// The moves with these signals are of the kind Reconnect.

@@ -38,7 +38,7 @@ func (w *Walker) Drawable() (moves []model.Move) {
 // addAllSignals lists each source that drawSignal can draw.
 func (w *Walker) addAllSignals(k model.MoveKind) {
 	for _, peer := range w.ids {
-		for _, id := range w.listeners {
+		for _, id := range w.watchers {
 			for _, s := range w.signalsOf(link{peer, id}) {
 				w.addSignal(k, link{peer, id}, s)
 			}

@@ -217,10 +217,10 @@ func (w *Walker) listCuts(k model.MoveKind) {
 // drawSignal lists a source of a kind of fault on one random connection. With all connections, most
 // faults would hit one that nobody uses.
 func (w *Walker) drawSignal(k model.MoveKind) {
-	if len(w.listeners) == 0 {
+	if len(w.watchers) == 0 {
 		return
 	}
-	l := link{oneOf(w, w.ids...), oneOf(w, w.listeners...)}
+	l := link{oneOf(w, w.ids...), oneOf(w, w.watchers...)}
 	signals := w.signalsOf(l)
 	switch {
 	case len(signals) == 1:

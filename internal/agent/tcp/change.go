@@ -58,13 +58,8 @@ func ChangeOf(m Move, agent, peer model.ID) Change {
 		breaks := isOwn || m.To == peer
 		return Change{breaks: breaks, isForced: breaks && fate == model.BreaksAll, isFirst: isOwn, isNew: isOwn}
 	case fate == model.Breaks, m.Kind == model.Drop:
-		isFromEnd := m.From == agent && m.To == peer
-		breaks := isToEnd || isFromEnd
-		isFirst := isToEnd
-		if m.Kind == model.HangUp {
-			isFirst = isFromEnd
-		}
-		return Change{breaks: breaks, isForced: breaks && fate == model.Breaks, isFirst: isFirst}
+		breaks := isToEnd || m.From == agent && m.To == peer
+		return Change{breaks: breaks, isForced: breaks && fate == model.Breaks, isFirst: isToEnd}
 	}
 	return Change{}
 }

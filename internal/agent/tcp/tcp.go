@@ -13,14 +13,15 @@ import (
 
 // Rules are the parts of a system on which the rules depend.
 type Rules struct {
-	Limit      int // of the marks of an end; see model.System.Behind
-	TimersLast bool
+	Limit          int // of the marks of an end; see model.System.Behind
+	TimersLast     bool
+	HasDisconnects bool
 }
 
 // RulesOf returns the rules of a system.
 func RulesOf(sys *model.System) Rules {
 	limit, _ := sys.Behind()
-	return Rules{Limit: limit, TimersLast: sys.TimersLast}
+	return Rules{Limit: limit, TimersLast: sys.TimersLast, HasDisconnects: sys.Budgets[model.Disconnects] > 0}
 }
 
 // Process describes the agent at an end.
@@ -56,7 +57,7 @@ func (r Rules) Has(e End, s connection.Signal) bool {
 	case connection.Notice:
 		return e.Own.Listens && e.Behind > 0
 	case connection.Idle:
-		return e.Own.Listens && !e.HasLatest && e.CanSend(e.Behind)
+		return !e.HasLatest && r.canBreak(e)
 	case connection.Held:
 		return e.Own.Listens && e.Behind > 0 && e.HasLatest
 	case connection.Leave:
@@ -65,6 +66,20 @@ func (r Rules) Has(e End, s connection.Signal) bool {
 		return e.Own.Listens && e.Behind > 1
 	}
 	return r.TimersLast && e.Behind > 0 && e.HasNext
+}
+
+// BreaksAnyIdle reports whether an end without the method Disconnected can have the signal Idle. Such
+// a break matters even if no message is in flight, because one end can lose what it sends while the
+// other already uses the next connection.
+func (r Rules) BreaksAnyIdle() bool { return r.Limit > 0 && r.HasDisconnects }
+
+// canBreak reports whether an end can be the first to notice a disconnect of the latest connection.
+func (r Rules) canBreak(e End) bool {
+	if e.Own.Listens { // with the limit 0, a waiting notice already stands for any number of breaks
+		return e.Reaches() && (e.Behind == 0 || r.Limit > 0)
+	}
+	isUp := e.Own.Runs && e.Peer.Runs && !(e.IsCut && e.Peer.Listens)
+	return r.BreaksAnyIdle() && isUp && e.Behind == 0 // a late end loses nothing by reconnecting first
 }
 
 // HoldsTimers reports whether timers that expire last wait for a message that the end cannot receive
@@ -78,21 +93,12 @@ func (e End) HoldsTimers(canRefuse bool) bool {
 // that it Has. Only the latest connection can break. isWatched says that a version of one of the
 // two agents has the method Disconnected, so that a drop can break it.
 func (e End) Permits(k model.MoveKind, isSignal, isWatched bool) bool {
-	switch {
-	case k == model.HangUp:
-		isTold := e.Own.Listens && e.Behind > 0 // the move then has the signal, and not the message
-		isOfPeer := e.Peer.Runs && !e.Peer.Listens
-		return isOfPeer && isSignal == isTold && (e.HasLatest || isTold && !e.IsCut)
-	case k == model.Disconnect, k == model.Drop && isWatched:
-		return isSignal || e.Behind == 0
-	}
-	return true
+	breaks := k == model.Disconnect || k == model.Drop && isWatched
+	return !breaks || isSignal || e.Behind == 0
 }
 
 // CanForbid reports whether Permits can be false for a kind.
-func CanForbid(k model.MoveKind) bool {
-	return k == model.HangUp || k == model.Disconnect || k == model.Drop
-}
+func CanForbid(k model.MoveKind) bool { return k == model.Disconnect || k == model.Drop }
 
 // IsFair reports whether every fair run has the moves with a signal, unless they are faults. The
 // others only lose messages.

@@ -34,7 +34,10 @@ type Result struct {
 func Follow(sys model.System, p trace.Path, out io.Writer) (Result, error) {
 	sys.Properties = sys.AllProperties()
 	sys.TimersLast = false // that tries all deliveries before each timer
-	sys.MaxBehind = new(p.MaxBehind())
+	isBareReconnect := func(s trace.Step) bool { return s.Move == "" && strings.HasPrefix(s.Label, "Reconnect {") }
+	if !slices.ContainsFunc(p.Steps, isBareReconnect) { // a list of labels has no limit of its own
+		sys.MaxBehind = new(p.MaxBehind())
+	}
 	p.Steps = slices.DeleteFunc(slices.Clone(p.Steps), func(s trace.Step) bool { // only TimersLast has and needs these moves
 		return s.Label == model.Move{Kind: model.Reconnect, From: s.From, To: s.To, Body: connection.Drain}.Label()
 	})

@@ -2,7 +2,8 @@
 //
 // A walk tries one random move at a time, and copies no state. Package stepper must repeat its path before a violation
 // counts, so a shortcut can lose a violation, but not invent one. It checks only invariants and properties of moves, and
-// leaves out OtherStarts, partitions, and breaks of idle connections. A panic, such as a write to a nil map, ends a walk.
+// leaves out OtherStarts, partitions, and breaks of idle connections. A connection breaks at both ends at once.
+// A panic, such as a write to a nil map, ends a walk.
 // A system with countdowns, TimersLast, SlowRestarts or a Boundary is refused.
 package baseline
 
@@ -34,6 +35,7 @@ type Result struct {
 
 // Run makes the walks of a seed until one finds a violation, or until stop, which it calls before each, returns true.
 func Run(sys model.System, seed uint64, stop func(Result) bool) (Result, error) {
+	sys.MaxBehind = new(0)
 	s, err := stepper.New(&sys, 0)
 	if err != nil {
 		return Result{}, err

@@ -17,9 +17,10 @@ type Notation func(s *stepper.Stepper, state stepper.State, step string) (steppe
 // state, and the steps that it has not taken. It skips a step that is not possible, because a correct
 // design sends other messages than the faulty one for which the path was written.
 //
-// Any other error, and a panic of a handler, ends the test.
+// A connection breaks at both ends at once, so a path needs no reconnects. Any other error, and a panic of a handler, ends the test.
 func Follow(t testing.TB, sys model.System, steps []string, find Notation) (failures []stepper.Failure, untaken []string) {
 	t.Helper()
+	sys.MaxBehind = new(0)
 	s, err := stepper.New(&sys, 0)
 	if err != nil {
 		t.Fatal(err)
