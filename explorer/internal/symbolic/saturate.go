@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/model"
 )
 
 // A node is saturated if the moves of the agents at its level and below lead to no vector that it does not cover. The search builds
@@ -49,9 +50,10 @@ type saturator struct {
 func newSaturator(m *meter, known routes, o Options) *saturator {
 	s := &saturator{Search: m.search, routes: known, contents: newContents(), edits: []edit{{}}, chains: map[edit]chain{}}
 	s.isExact = o.KeepsCovered || needsAllStates(s.Search)
+	seesIdleBreaks := s.Sys.Observer != nil && s.Sys.Model.Budgets[model.Disconnects] > 0
 	switch {
 	case known.connections == nil:
-	case o.Skips && !s.isExact && !call.HasNotices(s.Sys.Model):
+	case o.Skips && !s.isExact && !call.HasNotices(s.Sys.Model) && !seesIdleBreaks:
 		s.routes.connections, s.keepsSent = nil, true
 	default: // only an empty queue is idle, so none covers another
 		s.contents.flags |= connectionFlags

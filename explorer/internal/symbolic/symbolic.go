@@ -28,7 +28,7 @@ type Options struct {
 
 	// Skips lets a receiver take any message of a queue, and lose those before it. That adds paths,
 	// but a queue then covers its subsequences. It has no effect if no state covers another, or if
-	// Disconnected can run.
+	// Disconnected or an observer can see an idle connection break.
 	Skips bool
 
 	// KeepsCovered also keeps the states that another covers with more messages or budget. The number of states is then that
