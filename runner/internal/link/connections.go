@@ -15,9 +15,9 @@ import (
 
 // This file carries out what package breaks decides.
 //
-// In the model, a connection breaks at both ends at once. So each packet has the numbers of all
-// connections, as it has all births: an end hears of a break before it gets a message that depends
-// on it, even through a third node.
+// Each packet has the numbers of all connections, as it has all births. So an end hears of a break
+// before it gets a message that depends on it, even through a third node. That is more than the
+// model demands.
 
 // connections has a node's end of each connection. Only a system in which an agent has the method
 // Disconnected has them. It is safe for concurrent use. Its lock comes after those of all queues.
