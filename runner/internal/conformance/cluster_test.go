@@ -21,16 +21,16 @@ type cluster struct {
 	sys     model.System
 	sites   [agents + 1]site // by ID
 	rollout *rollout         // nil if the agents have one version
-	outages *outages         // nil unless agents have the method Disconnected
+	outages *outages         // nil unless agents can have the method Disconnected
 
 	hasCountdowns   bool
 	hasBroker       bool // it is the nodes' Transport, in place of HTTP
+	hasStalls       bool // links of the broker can begin to stall
 	player          player
 	hasKilledPlayer bool // a process that had the player has not stopped cleanly
 
-	reports     []string // the lines of the logs about unchecked faults
-	advisesFifo bool     // a log says that countdowns can tell real nodes from the model of tcp
-	traces      traces
+	reports []string // the lines of the logs about unchecked faults
+	traces  traces
 
 	restarts, wipes map[model.ID]int
 	hasLostQueues   bool // a process was killed while it can have had messages, or a disk was wiped
@@ -68,6 +68,7 @@ func (c *cluster) start(n *sim.Node) (*runner.Node, error) {
 	if c.sys.Agents == nil {
 		c.sys, c.hasBroker = randomSystem(c.hasCountdowns), oneIn(2)
 		c.player.isFaulty = oneIn(2)
+		c.hasStalls = !oneIn(4)
 		if c.rollout != nil {
 			c.rollout.begin(c)
 		}
@@ -81,18 +82,13 @@ func (c *cluster) start(n *sim.Node) (*runner.Node, error) {
 	id, s := model.ID(n.ID), &c.sites[n.ID]
 	c.countStart(id)
 	config := runner.Config{
-		System: c.sys, Self: id, Cluster: "random", Transport: broker{c},
+		System: c.sys, Self: id, Cluster: "random", Transport: broker{c, id},
 		Storage: &s.disk, Incarnation: s.incarnation, Trace: traceFolder, Timer: tick, Explore: explore,
 		Outside: c.outside(id),
 		Log: func(line string) {
 			fmt.Println(line)
 			if strings.Contains(line, explore) {
 				c.reports = append(c.reports, line)
-			}
-			// The advice is needless if no countdown ever starts, so those runs must conform to
-			// tcp.
-			if c.hasCountdowns && c.outages == nil && strings.Contains(line, "check the system with --network fifo --lossy") {
-				c.advisesFifo = true
 			}
 		},
 	}

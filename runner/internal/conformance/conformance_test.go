@@ -63,6 +63,10 @@ func (c *cluster) addActions(w *sim.World, nodes *sim.Servers[*runner.Node]) {
 func (c *cluster) addEnding(w *sim.World, nodes *sim.Servers[*runner.Node]) {
 	reported, silent := w.Sometimes("a node reports a fault"), w.Sometimes("no node reports a fault")
 	withBroker, withHTTP := w.Sometimes("the nodes have a broker"), w.Sometimes("the nodes have HTTP")
+	w.Eventually("no more links stall", func() error {
+		c.hasStalls = false
+		return nil
+	})
 	w.Eventually("the nodes settle", func() error { return c.settle(nodes) })
 	w.Eventually("they settle after a kill", func() error {
 		if !c.hasSettled {
@@ -141,6 +145,9 @@ func flagsOf(report string) []string {
 func (c *cluster) reportedSystem() *model.System {
 	sys := c.sys
 	sys.Budgets = maps.Clone(sys.Budgets)
+	if sys.Network == model.TCP {
+		sys.MaxBehind = new(noLimit)
+	}
 	with := func(ids []model.ID, list string) []model.ID {
 		for text := range strings.SplitSeq(list, ",") {
 			if id, _ := strconv.Atoi(text); !slices.Contains(ids, model.ID(id)) {
@@ -148,11 +155,6 @@ func (c *cluster) reportedSystem() *model.System {
 			}
 		}
 		return ids
-	}
-	if c.advisesFifo {
-		sys.Network, sys.Lossy = model.Fifo, true
-		delete(sys.Budgets, model.Drops)
-		delete(sys.Budgets, model.Disconnects)
 	}
 	for _, report := range c.reports {
 		switch flags := flagsOf(report); flags[0] {

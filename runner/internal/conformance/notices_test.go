@@ -1,38 +1,30 @@
 package conformance
 
 import (
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
 	"github.com/caulk-go/caulk/sim"
 )
 
-func TestNoticesConform(t *testing.T) {
-	whole, late := conformWithNotices(t, false)
-	if most := 3 + whole/100; late > most { // it needs two breaks at nearly the same time
-		t.Errorf("more than %d runs do not conform as a whole", most)
-	}
-}
+func TestNoticesConform(t *testing.T) { conformWithNotices(t, false) }
 
 func TestNoticesConformWithCountdowns(t *testing.T) { conformWithNotices(t, true) }
 
-// conformWithNotices returns the number of runs of the model, and of those that need a late end.
-func conformWithNotices(t *testing.T, hasCountdowns bool) (int64, int64) {
+func conformWithNotices(t *testing.T, hasCountdowns bool) {
 	options := sim.Options{Executions: longtest.Scale(100, 5_000), Duration: 3 * time.Second, Without: sim.PowerFailures}
 	if hasCountdowns { // the replay takes its ticks from the nodes' clocks
 		options.Without |= sim.Drifts
 	}
 	dir := t.TempDir()
-	var whole, late atomic.Int64
 	sim.Check(t, options, func(w *sim.World) {
 		c := &cluster{hasCountdowns: hasCountdowns, outages: &outages{}, traces: traces{}, restarts: map[model.ID]int{}, wipes: map[model.ID]int{}}
 		c.player.noteFailure, c.player.noteCancellation = w.Sometimes("a call fails"), func() {}
@@ -44,51 +36,53 @@ func conformWithNotices(t *testing.T, hasCountdowns bool) (int64, int64) {
 		})
 		c.addEnding(w, nodes)
 		w.Finally("a run with only restarts reports no break", c.checkBreakReports)
-		w.Finally("the run is one of the model, unless an end has learned of a break late", func() error {
-			return c.traces.inFolder(dir, func(dir string) error {
-				sys := c.reportedSystem()
-				sys.Lossy = false // only a break may lose a message or a call
-				calls := slices.DeleteFunc(slices.Clone(c.player.calls), func(call *playedCall) bool { return !call.hasEffect })
-				isWhole := replay(sys, nil, dir, calls) == nil
-				if isWhole {
-					whole.Add(1)
-				} else {
-					late.Add(1)
-				}
-				if isWhole && !c.outages.testsPairs {
-					return checkValid(sys, dir)
-				}
-				return errors.Join(replay(withLateEnds(*sys, c.outages.agents), nil, dir, calls), replayPairs(sys, dir, calls), checkValid(sys, dir))
-			})
-		})
+		w.Finally("the run is one of the model", func() error { return c.traces.inFolder(dir, c.checkNotices) })
 	})
-	t.Logf("of the runs in this process, %d conform as a whole, and %d need a late end", whole.Load(), late.Load())
-	return whole.Load(), late.Load()
 }
 
-// outages has what breaks the connections of a cluster whose agents have the method Disconnected.
+// checkNotices replays the traces with package stepper. Package validate must agree, and have nothing to note.
+func (c *cluster) checkNotices(dir string) error {
+	sys, calls := c.noticedSystem()
+	if err := replay(sys, nil, dir, calls); err != nil {
+		return fmt.Errorf("with the listeners %v and %s: %w", call.Listeners(sys), describe(sys), err)
+	}
+	return checkValid(sys, dir)
+}
+
+// noticedSystem returns the system and the calls for a replay. If an agent has the method
+// Disconnected, only a break may lose a message or a call.
+func (c *cluster) noticedSystem() (*model.System, []*playedCall) {
+	sys := c.reportedSystem()
+	if !call.HasNotices(sys) {
+		return sys, c.player.calls
+	}
+	sys.Lossy = false
+	return sys, slices.DeleteFunc(slices.Clone(c.player.calls), func(played *playedCall) bool { return !played.hasEffect })
+}
+
+// outages has what breaks the connections of a cluster whose agents can have the method Disconnected.
 type outages struct {
-	agents       []durable
 	timeout      time.Duration
 	faults       runner.Faults
 	losesPackets bool // the broker does
 	haveEnded    bool
-	testsPairs   bool // the run also tests replayPairs, which is slow
 }
 
 // never is a timeout that no run reaches.
 const never = time.Hour
 
-// begin makes a random system one on tcp, in which most agents have the method. It allows no
+// begin makes a random system one on tcp, in which any number of agents have the method. It allows no
 // disconnects, so the replay has them only if a node has reported one.
 func (o *outages) begin(c *cluster) {
 	c.sys = model.System{Name: "random", Network: model.TCP, Restart: model.IDs(agents), Wipe: model.IDs(agents), Budgets: map[model.Budget]int{}}
-	listeners := pick(1, 2, agents, agents)
+	c.hasBroker = !oneIn(3) // only its links can stall
+	listeners := pick(0, 1, 2, agents, agents)
 	ranks := rand.Perm(agents)
-	isPlayed := oneIn(3) && ranks[caller-1] < listeners // without the method, a failed call is just lost
+	// A failed call of an agent without the method is just lost, which a replay with notices does not allow.
+	canPlay := listeners == 0 || ranks[caller-1] < listeners
+	isPlayed := oneIn(3) && canPlay
 	for i, rank := range ranks {
 		agent := durable{volatile{rand.Uint64(), c.hasCountdowns, isPlayed && model.ID(i+1) == caller}}
-		o.agents = append(o.agents, agent)
 		node := model.Of(agent)
 		if rank < listeners {
 			node = model.Of(listener{agent})
@@ -98,9 +92,8 @@ func (o *outages) begin(c *cluster) {
 	if isPlayed {
 		c.sys.Agents = append(c.sys.Agents, model.Named(role, model.Of(responder{})))
 	}
-	o.testsPairs = oneIn(50)
 	o.timeout = pick(never, time.Second, 2*time.Second)
-	if o.timeout == never || listeners == 1 { // two agents without the method would just lose messages
+	if o.timeout == never || listeners <= 1 { // two agents without the method would just lose messages
 		return
 	}
 	switch rand.IntN(4) {

@@ -3,8 +3,10 @@ package conformance
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"os"
 	"slices"
 
@@ -16,6 +18,14 @@ import (
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
+
+// noLimit is a value of System.MaxBehind that no run reaches.
+const noLimit = math.MaxInt32
+
+// mostVisited bounds the search of a replay. Few runs need more than 500 states.
+const mostVisited = 500_000
+
+var errUndecided = errors.New("the replay has given up")
 
 // replay returns an error unless the model has a run with the durable steps of each agent, in their order, after which
 // it need not deliver any message. The calls of the player are the steps of the stand-in.
@@ -31,21 +41,18 @@ func replay(sys *model.System, versions *rollout, dir string, calls []*playedCal
 	for i := range agents { // they have begun in the start state of the model
 		r.steps[i] = slices.DeleteFunc(r.steps[i], func(s tracelog.Step) bool { return s.Move == tracelog.Begin })
 	}
-	for _, steps := range r.steps {
-		for _, step := range steps {
-			if step.Message != nil && step.Move != machine.NoticeMove {
-				r.received[fmt.Sprint(step.Agent, r.noteOf(step.Message))] = true
-			}
-		}
-	}
+	r.receipts = r.findReceipts()
 	start, err := r.Start()
 	if err != nil {
 		return err
 	}
-	if !r.search(moment{State: start}, [standIn]int{}, 0) {
-		return r.obstacle
+	switch {
+	case r.search(moment{State: start}, 0):
+		return nil
+	case len(r.visited) >= mostVisited:
+		return fmt.Errorf("%w after %d states; its longest order ends at %w", errUndecided, mostVisited, r.obstacle)
 	}
-	return nil
+	return r.obstacle
 }
 
 // stepsOf returns those of each node, and then those of the stand-in.
@@ -130,7 +137,8 @@ type replayer struct {
 	machine  *machine.Machine
 	older    *machine.Machine // nil if the agents have one version
 	steps    [standIn][]tracelog.Step
-	received map[string]bool // by receiver and body
+	receipts map[link][]receipt
+	bodies   map[string]any // caches bodyOf, by encoding
 	visited  map[string]bool
 
 	obstacle error // what has ended the longest order
@@ -138,7 +146,7 @@ type replayer struct {
 }
 
 func newReplayer(sys *model.System, versions *rollout) (r *replayer, err error) {
-	r = &replayer{visited: map[string]bool{}, received: map[string]bool{}, depth: -1}
+	r = &replayer{visited: map[string]bool{}, bodies: map[string]any{}, depth: -1}
 	r.machine, err = machine.New(sys)
 	if err != nil {
 		return nil, err
@@ -152,6 +160,7 @@ func newReplayer(sys *model.System, versions *rollout) (r *replayer, err error) 
 			return nil, err
 		}
 		delete(rolling.Budgets, model.Rollbacks)
+		rolling.MaxBehind = sys.MaxBehind
 		sys = &rolling
 	}
 	r.Stepper, err = stepper.New(sys, 0)
@@ -159,10 +168,14 @@ func newReplayer(sys *model.System, versions *rollout) (r *replayer, err error) 
 }
 
 func (r *replayer) bodyOf(e call.Envelope) any {
+	if body, isKnown := r.bodies[e.Body]; isKnown {
+		return body
+	}
 	body := r.Messages([]call.Envelope{e})[0].Body
 	if old, isOld := version.Own(body).(oldNote); isOld { // it has a field that the newer version skips
-		return old.newer()
+		body = old.newer()
 	}
+	r.bodies[e.Body] = body
 	return body
 }
 
@@ -183,17 +196,30 @@ func (r *replayer) digestOf(st stepper.State, id model.ID) string {
 	return m.Digest(id, m.AppendState(nil, id, version.Own(s)))
 }
 
-// search tries the next step of each agent, in the order of their clocks. made counts the steps of each agent so far.
-func (r *replayer) search(st moment, made [standIn]int, depth int) bool {
-	key := fmt.Sprint(made, st.ticks, st.Envelopes(), notices(r.Stepper, st.State))
-	if r.visited[key] {
+// keyOf identifies a moment. The steps that were made determine the states of the agents.
+func (r *replayer) keyOf(m moment) string {
+	key := fmt.Append(nil, m.made, m.ticks, m.Envelopes())
+	for _, agent := range r.System().Population() {
+		for _, peer := range r.System().Population() {
+			if counts := m.Connections(agent, peer); len(counts) > 1 {
+				key = fmt.Append(key, agent, peer, counts)
+			}
+		}
+	}
+	return string(key)
+}
+
+// search tries the next step of each agent, in the order of their clocks.
+func (r *replayer) search(st moment, depth int) bool {
+	key := r.keyOf(st)
+	if r.visited[key] || len(r.visited) >= mostVisited {
 		return false
 	}
 	r.visited[key] = true
 	next := map[int]tracelog.Step{}
 	for i, steps := range r.steps {
-		if made[i] < len(steps) {
-			next[i] = st.dated(steps[made[i]])
+		if st.made[i] < len(steps) {
+			next[i] = st.dated(steps[st.made[i]])
 		}
 	}
 	if len(next) == 0 {
@@ -203,21 +229,19 @@ func (r *replayer) search(st moment, made [standIn]int, depth int) bool {
 	}
 	byTime := func(a, b int) int { return cmp.Or(cmp.Compare(next[a].At, next[b].At), a-b) }
 	for _, i := range slices.SortedFunc(maps.Keys(next), byTime) {
-		later := made
-		later[i]++
-		for _, before := range r.withDisconnects(st, next[i]) {
+		for _, before := range r.guesses(st, model.ID(i+1)) {
 			after, err := r.await(before, next[i], next)
 			if err == nil {
 				after, err = r.make(after, next[i])
 			}
-			if err == nil && call.HasNotices(r.System()) {
-				err = r.checkAwaited(after.State, later)
+			if err == nil && r.System().Network == model.TCP {
+				err = r.checkFuture(after)
 			}
 			if err != nil {
 				r.note(depth, fmt.Errorf("%+v, a %s: %w", next[i].Point, next[i].Move, err))
 				continue
 			}
-			if r.search(after, later, depth+1) {
+			if r.search(after, depth+1) {
 				return true
 			}
 			// Only on tcp can the step of one agent take a message from another, so elsewhere the order does not matter.
@@ -237,9 +261,6 @@ func (r *replayer) note(depth int, obstacle error) {
 
 // make makes the move of the model that a step is.
 func (r *replayer) make(st moment, step tracelog.Step) (_ moment, err error) {
-	if step.Move == machine.NoticeMove && r.System().Network != model.TCP { // see withLateEnds
-		step.Move, step.Action, step.Message = tracelog.Act, noticeOf(step.Message.From), nil
-	}
 	var envelope *call.Envelope
 	if m := step.Message; m != nil && step.Move != machine.NoticeMove {
 		st.State, envelope, err = r.bringForward(st.State, step.Agent, m)
@@ -290,13 +311,22 @@ func (r *replayer) describe(m *tracelog.Received) string {
 	return fmt.Sprintf("the message %+v", *m.Ref)
 }
 
+// hasReceived reports whether the receiver of a message has a step with its body, from any sender.
+func (r *replayer) hasReceived(e call.Envelope) bool {
+	isSame := func(c receipt) bool { return c.body == r.bodyOf(e) }
+	return slices.ContainsFunc(r.System().Population(), func(from model.ID) bool {
+		return slices.ContainsFunc(r.receipts[link{from, e.To}], isSame)
+	})
+}
+
 // checkEnd returns an error if a message remains that every fair run delivers. A set keeps the messages that it has delivered.
 func (r *replayer) checkEnd(st stepper.State) error {
-	if waiting := notices(r.Stepper, st); len(waiting) > 0 {
-		return fmt.Errorf("the agents never get %q", waiting)
+	st, err := r.leaveBroken(st)
+	if err != nil {
+		return err
 	}
 	for _, e := range st.Envelopes() {
-		if r.System().Network == model.Set && r.received[fmt.Sprint(e.To, r.bodyOf(e))] {
+		if r.System().Network == model.Set && r.hasReceived(e) {
 			continue
 		}
 		drops, err := r.Make(st, model.Drop, e.To, &e)

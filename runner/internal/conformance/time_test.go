@@ -15,6 +15,7 @@ import (
 // moment is a state of the model at a time of the nodes' clocks.
 type moment struct {
 	stepper.State
+	made  [standIn]int // counts the steps of each agent so far
 	ticks int64
 	due   [agents]int64 // when each countdown ends, in microseconds
 }
@@ -31,6 +32,7 @@ func (m moment) dated(step tracelog.Step) tracelog.Step {
 // after returns the moment after the move of a step.
 func (m moment) after(step tracelog.Step, c stepper.Choice) moment {
 	m.State = c.Next
+	m.made[step.Agent-1]++
 	if c.Timing.Started != 0 {
 		m.due[step.Agent-1] = step.At + ticks*tick.Microseconds()
 	}
