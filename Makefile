@@ -191,7 +191,7 @@ newest: ## services, clusters and caulk check with the newest release of Go
 upgrade: ## the programs and files of every release still work: docs/upgrading.md
 	CAULK_LONG=1 .ci/atleast 1 go -C tools/release $(TEST) -count=1 -timeout 30m -run '^TestUpgradeGate$$' ./gate
 
-crowd: ## a store loses nothing while 48 clients write and its nodes are killed, and 10,000 random runs of nodes conform to the model, as do as many with notices, if an end may learn of a break late
+crowd: ## a store loses nothing while 48 clients write and its nodes are killed, and 10,000 random runs of nodes conform to the model, as do as many on tcp
 	.ci/atleast 1 go $(TEST) -count=1 -run TestACrowdWithKills ./runner -kills 20
 	CAULK_LONG=1 .ci/atleast 1 go run ./cmd/caulk check -vet=off -timeout 1h ./runner/internal/conformance
 

@@ -85,6 +85,13 @@ func savedConfig(c *command.Call, name string) (web.Config, error) {
 	if c.Err() != nil {
 		return web.Config{}, fmt.Errorf("%s: %s", name, c.Explain(c.Err()))
 	}
+	isFault := func(s trace.Step) bool {
+		kind, _ := model.ParseMoveKind(s.Move)
+		return kind.Fault()
+	}
+	if limit, _ := sys.Behind(); limit > path.MaxBehind() && slices.ContainsFunc(path.Steps, isFault) {
+		sys.MaxBehind = new(path.MaxBehind()) // as in a replay
+	}
 	setting := timeouts.Flags(sys)
 	config := pageConfig(c, setting)
 	config.Path, config.Command = &path, commandOfFile(c, name, sys)

@@ -70,7 +70,8 @@ func deservesLowerLimit(sys *model.System, o Options, r *Report) bool {
 	return o.Aim == AimAtHolds || o.Aim == NoAim && hasForecast
 }
 
-// isUndecided reports whether an effort has only run out of work or memory, and suspects no bug.
+// isUndecided reports whether an effort has only run out of work or memory, and has met nothing
+// that a report with the limit 0 could lack.
 func isUndecided(r *Report) bool {
 	for _, b := range r.Bounds {
 		if b.IsEarly() && b.Name != BoundMemory {
@@ -78,11 +79,11 @@ func isUndecided(r *Report) bool {
 		}
 	}
 	for _, c := range r.Caveats {
-		if c.Kind == CaveatUnrepeated || c.Kind == CaveatStall || c.Kind == CaveatSmallerViolation {
+		if c.isOfEvent() || c.Kind == CaveatStall || c.Kind == CaveatSmallerViolation {
 			return false
 		}
 	}
-	return r.Verdict == Incomplete && r.Effort != nil
+	return r.Verdict == Incomplete && r.Effort != nil && r.Halted == 0
 }
 
 // withoutTime returns the options of a search that follows another, which has begun at some time.
@@ -114,7 +115,7 @@ func proveFixAtOnce(first *TwinsReport, broken, fixed Twin, explore func(broken,
 	broken.System.MaxBehind, fixed.System.MaxBehind = new(0), new(0)
 	broken.Property = first.Broken.Violation.Property
 	second, err := explore(broken, fixed)
-	if err != nil || second.Proof == nil {
+	if err != nil || second.Proof == nil || second.Fixed.Verdict == Violated {
 		return first, err
 	}
 	second.Fixed.follow(first.Fixed)

@@ -11,7 +11,6 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
-	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -216,7 +215,7 @@ func failureOf(report *Report) string {
 		}
 		return strings.Join(sentences, " ")
 	}
-	when := fmt.Sprintf("after move %d", len(v.Path)-walk.Hidden(v.Path))
+	when := fmt.Sprintf("after move %d", len(v.Path))
 	switch {
 	case len(v.Path) == 0:
 		when = "at the start"

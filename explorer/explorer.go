@@ -136,7 +136,7 @@ func spendEffort(ctx context.Context, sys model.System, o Options, unit search.W
 	atOnce := sys
 	atOnce.MaxBehind = new(0)
 	second, err := spendEffort(ctx, atOnce, withoutTime(o, x.started), unit, mode)
-	if err != nil || second.Verdict != Holds && second.Verdict != Violated {
+	if err != nil || second.Verdict != Holds && second.Violation == nil { // what the lower limit cannot reach says nothing
 		return first, err
 	}
 	second.follow(first)

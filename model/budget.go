@@ -72,7 +72,7 @@ var faults = []Fault{
 	},
 	{
 		Budget: Disconnects, Noun: "disconnect", Text: "a connection may break",
-		Help: "at most K connections that break, on tcp, with all messages on them (default: 0)",
+		Help: "at most K connections that break, on tcp, and can lose the messages on them (default: 0)",
 		check: func(s *System) error {
 			return require(s.Network == TCP, "only tcp has connections, and the network is a "+s.Network.String())
 		},

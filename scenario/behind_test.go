@@ -67,3 +67,35 @@ func TestCasesFromBeforeLateEnds(t *testing.T) {
 		wantFailure(t, name, failure, c.failure)
 	}
 }
+
+// The second search must not hide what only the first one meets.
+func TestWhatOnlyALateEndReaches(t *testing.T) {
+	isLate := func(v model.View) bool { return model.ObserverOf[int](v) > 1 }
+	reaches, violates := greetings(2), greetings(1)
+	reaches.Properties = append(reaches.Properties, model.Sometimes("late", isLate))
+	violates.Properties = append(violates.Properties, model.Always("none", func(v model.View) error {
+		if model.ObserverOf[int](v) < 0 && model.StateOf[int](v, 2) > 0 {
+			return errors.New("a greeting arrives before the wipe")
+		}
+		return nil
+	}))
+	for name, c := range map[string]Case{
+		"a state": {System: reaches, Want: Want{Verdict: explorer.Violated, Properties: map[string]explorer.Verdict{"late": explorer.NotReached}}},
+		"a second violation": {
+			System: violates, Options: explorer.Options{KeepGoing: true},
+			Want: Want{Verdict: explorer.Violated, Properties: map[string]explorer.Verdict{"none": explorer.Violated, "few": explorer.Holds}},
+		},
+	} {
+		if check(t.Context(), t, c, 0) == "" {
+			t.Errorf("%s: the case passes", name)
+		}
+		c.System.MaxBehind = new(0)
+		wantFailure(t, name, check(t.Context(), t, c, 0), "")
+	}
+}
+
+func TestStableTwinsAreSearchedWithLateEnds(t *testing.T) {
+	pair := Twins{Broken: explorer.Twin{System: greetings(0)}, Fixed: explorer.Twin{System: greetings(1)}}
+	pair.Options.StableCounts = true
+	wantFailure(t, "stable twins", checkTwins(t.Context(), t, pair, 0), "an old greeting arrives")
+}

@@ -163,6 +163,10 @@ func prove(ctx context.Context, t *testing.T, c Case, o explorer.Options) (_ *ex
 		Symmetry: o.Symmetry, Shift: o.Shift, CheapLabels: true, IfEndless: explorer.TrySetAndStop, Progress: o.Progress,
 	}
 	proof, err := explore(ctx, t, Case{System: sys}, complete)
+	if err == nil && proof.Verdict == explorer.Incomplete && proof.Halted == 0 && hasLateEnds(Case{System: sys}) && ctx.Err() == nil {
+		sys.MaxBehind = new(0) // as in an effort whose proof is too large
+		proof, err = explore(ctx, t, Case{System: sys}, complete)
+	}
 	switch {
 	case err != nil:
 		return nil, fmt.Sprintf("Want.Proved: the search with %s returned an error: %s", setting, err)

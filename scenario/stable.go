@@ -83,6 +83,32 @@ func losesFinding(w Want, first, stable *explorer.Report) bool {
 	return first.Verdict == explorer.Untested && stable.Verdict != explorer.Untested && !isExcused
 }
 
+// hasMore reports whether the first search of a case has met something that its second search, with
+// a MaxBehind of 0, has shown to be impossible. The second report can be nil.
+func hasMore(first, stable *explorer.Report) bool {
+	if stable == nil {
+		return false
+	}
+	for i, p := range first.Properties {
+		isRefuted := p.Verdict == explorer.Violated && stable.Properties[i].Verdict == explorer.Holds
+		isReached := p.Verdict == explorer.Holds && stable.Properties[i].Verdict == explorer.NotReached
+		if isRefuted || isReached {
+			return true
+		}
+	}
+	if !stable.Complete && stable.Violation != nil { // it has stopped at its violation
+		return false
+	}
+	isNewHalt := func(u explorer.Unhandled) bool {
+		return !slices.ContainsFunc(*stable.Unhandled, func(v explorer.Unhandled) bool { return u.AgentState == v.AgentState && u.Message == v.Message })
+	}
+	hasNewHalt := first.Unhandled != nil && stable.Unhandled != nil && slices.ContainsFunc(*first.Unhandled, isNewHalt)
+	isOfEvent := func(c explorer.Caveat) bool {
+		return c.Kind == explorer.CaveatHalt || c.Kind == explorer.CaveatPlainGo || c.Kind == explorer.CaveatOtherVersion
+	}
+	return hasNewHalt || first.Halted > 0 && stable.Halted == 0 || slices.ContainsFunc(caveats.Unaccepted(first.Caveats, stable.Caveats), isOfEvent)
+}
+
 // withStableCounts returns the options of the second search of a case. Its proofs come one after another, so they can need more work.
 func withStableCounts(o explorer.Options, w Want) explorer.Options {
 	o.StableCounts = true
@@ -118,9 +144,10 @@ func search(ctx context.Context, t *testing.T, c Case, o explorer.Options) (_ *e
 	stable, errStable := explore(ctx, t, c, o)
 	ofStable := mismatch(c.Want.current(&c.System, stable, errStable), stable, errStable)
 	switch {
+	case hasLateEnds(c) && hasMore(first, stable):
 	case !losesFinding(c.Want, first, stable) && (ofStable == "" || mustBeStable):
 		return stable, o, ofStable, errStable
-	case mustBeStable && first.Violation != nil:
+	case mustBeStable && first.Violation != nil && c.Want.Verdict != explorer.Violated:
 		failure = cmp.Or(failure, "The case is violated if each end of a connection notices a break by itself, which Options.StableCounts leaves out.")
 	}
 	return first, o, failure, err

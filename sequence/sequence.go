@@ -128,7 +128,7 @@ func New(sys *model.System, steps []trace.Step, w walk.Walk) *Chart {
 	if w.Story == nil {
 		w.Story = walk.Unrepeated(sys, steps)
 	}
-	return chartOf(w.Story.Visible())
+	return chartOf(w.Story)
 }
 
 // longestState limits the text about a state in Text and Mermaid, in characters.

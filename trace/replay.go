@@ -305,10 +305,8 @@ func (o Outcome) Labels() []string {
 	return labels
 }
 
-// String describes the outcome in one line. Like a story, it does not count the reconnects that were made.
+// String describes the outcome in one line.
 func (o Outcome) String() string {
-	visible := slices.DeleteFunc(slices.Clone(o.Made), func(c stepper.Choice) bool { return c.Move.Kind == model.Reconnect })
-	o.Made, o.Length = visible, o.Length-len(o.Made)+len(visible)
 	made := len(o.Made)
 	text := fmt.Sprintf("fixed: nothing fails (moves: %d)", o.Length)
 	switch o.Verdict {

@@ -8,10 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/show/story"
-	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
@@ -107,10 +105,9 @@ func TestStoriesOfRandomBreaks(t *testing.T) {
 			fail("in flight are %q, want %q", got, want)
 		}
 		rows := len(numberedRow.FindAllString(text, -1))
-		headline := wording.Length(&explorer.Violation{Path: path, Moves: len(path)})
 		visible := slices.DeleteFunc(slices.Clone(path), func(s trace.Step) bool { return strings.HasPrefix(s.Label, "Reconnect") })
-		if rows != len(visible) || !strings.HasPrefix(headline, fmt.Sprintf("after %d move", rows)) {
-			fail("%d rows for %d moves, and the headline has %q", rows, len(visible), headline)
+		if rows != len(visible) || strings.Contains(text, "left out") != (rows < len(path)) {
+			fail("%d rows for %d moves, of which %d can be seen", rows, len(path), len(visible))
 		}
 	}
 }
@@ -124,8 +121,8 @@ func TestAStoryExplainsABreak(t *testing.T) {
 	}{
 		{0, []string{"send 1", "Restart 1", delivery}, "|(agent 2 has not noticed yet)|(sent in move 1; its connection broke in move 2)"},
 		{0, []string{"Restart 1", "send 2"}, "(agent 2 has not noticed yet)|"},
-		{0, []string{"Restart 1", leave, delivery}, "|"},
-		{0, []string{"Restart 1", leave, "Restart 1", delivery}, "|(agent 2 has not noticed yet)|(sent in move 1; its connection broke in move 2)"},
+		{0, []string{"Restart 1", leave, delivery}, "||"},
+		{0, []string{"Restart 1", leave, "Restart 1", delivery}, "||(agent 2 has not noticed yet)|(sent in move 1; its connection broke in move 3)"},
 		{0, []string{"send 1", "Disconnect {idle connection;2->1}", delivery}, "|(agent 2 has not noticed yet)|(sent in move 1; its connection broke in move 2)"},
 		{2, []string{"Restart 1", "Notice 1->2", delivery}, "||"},
 		{2, []string{"Disconnect {idle connection;2->1}", "send 2"}, "(agent 2 has not noticed yet)|"},
@@ -134,7 +131,7 @@ func TestAStoryExplainsABreak(t *testing.T) {
 		for _, label := range c.labels {
 			path = append(path, trace.Step{Label: label, MaxBehind: 2})
 		}
-		s := along(numberers(c.listeners), path, "").Visible()
+		s := along(numberers(c.listeners), path, "")
 		if got := remarksOf(s); got != c.remarks {
 			t.Errorf("%q has the remarks %q, want %q", c.labels, got, c.remarks)
 		}

@@ -5,9 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // messageLabel matches the kind, the sender, the receiver and the detail in the label of a move.
@@ -30,14 +28,4 @@ func InWords(sys *model.System, label string) string {
 		text += " from " + name(from)
 	}
 	return text + " to " + name(to) + rest
-}
-
-// Hidden returns the number of the moves of a path that its story leaves out; see story.IsHidden.
-func Hidden(path []trace.Step) (moves int) {
-	for _, step := range path {
-		if story.IsHidden(step.Move) {
-			moves++
-		}
-	}
-	return moves
 }

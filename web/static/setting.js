@@ -105,7 +105,7 @@ function controls(a) {
   const network = element("select", { name: "--network" }, ...["bag", "set", "fifo", "tcp"].map((n) => element("option", {}, n)));
   return [
     ["System", [...agents, ...params, text("--start", "started with", "1=x 2=y")]],
-    ["Network", [row("network", network, "bag: once, in any order; set: again and again; fifo: in order; tcp: in order, lost with the connection"),
+    ["Network", [row("network", network, "bag: once, in any order; set: again and again; fifo: in order; tcp: in order, but can be lost with the connection"),
       row("loses messages", element("input", { type: "checkbox", name: "--lossy" })),
       most("drops", "losses at most"), most("duplicates", "duplicates at most", "none"), most("disconnects", "broken connections at most", "none"),
       most("partitions", "partitions at most", "none")]],

@@ -126,6 +126,7 @@ func baseSystem(c *command.Call, name string, base trace.Setting, overriding []s
 		return sys, command.Hintf("see "+c.Shell("algos", algorithm.Name), "%s", err)
 	}
 	budgets, timersLast, slowRestarts := map[model.Budget]int{}, sys.TimersLast, sys.SlowRestarts
+	maxBehind := sys.MaxBehind
 	maps.Copy(budgets, sys.Budgets)
 	if base.Algo != "" {
 		base = withoutReplaced(c, base, &sys)
@@ -137,6 +138,7 @@ func baseSystem(c *command.Call, name string, base trace.Setting, overriding []s
 	// from a trace has the budgets and the timers of the algorithm.
 	if base.Algo == "" || c.IsSet("from") {
 		sys.Budgets, sys.TimersLast, sys.SlowRestarts = budgets, timersLast, slowRestarts
+		sys.MaxBehind = maxBehind
 	}
 	return sys, nil
 }

@@ -38,7 +38,7 @@ func writeStory(p *terminal.Page, told *story.Story) {
 // writeMoves writes the steps of a story, one per line, or with --verbose all their effects.
 func writeMoves(p *terminal.Page, s *story.Story) {
 	if p.Verbose {
-		writeEveryChange(p, s.Visible())
+		writeEveryChange(p, s)
 		return
 	}
 	for _, line := range rowsOf(p, s) {

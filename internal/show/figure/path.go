@@ -19,7 +19,6 @@ func OfPath(s *story.Story) Figure {
 	if s.Start == nil && len(s.Steps) == 0 {
 		return f
 	}
-	s = s.Visible()
 	first := max(0, len(s.Steps)-maxMoves)
 	t := tableOf(s, first)
 	missed := missedBySender(s)

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
 )
 
 // Text formats the steps in columns, for a terminal of this width; elsewhere, terminal is 0. A step
@@ -21,12 +22,15 @@ func (s *Story) Text(terminal int) []string {
 // StressedText is Text with the rows of each unusual step passed through a function, which can give
 // them a colour.
 func (s *Story) StressedText(terminal int, stress func(row string) string) []string {
-	s = s.Visible()
 	t := newTable(s, terminal)
-	var rows []string
+	var rows, hidden []string
 	for i, l := range s.Steps {
 		if s.LoopFrom != nil && *s.LoopFrom == i {
 			rows = append(rows, fmt.Sprintf("%*s  %s", t.number, "", Loop))
+		}
+		if l.Kind == model.Reconnect.String() { // a reader sees its effect: a message arrives, or is lost
+			hidden = append(hidden, fmt.Sprint(i+1))
+			continue
 		}
 		for _, row := range t.rowsOf(i) {
 			if l.IsUnusual() {
@@ -38,7 +42,22 @@ func (s *Story) StressedText(terminal int, stress func(row string) string) []str
 			rows = append(rows, fmt.Sprintf("%*s  %s", t.number, ">>", line))
 		}
 	}
+	if hidden != nil {
+		rows = append(rows, fmt.Sprintf("%*s  %s", t.number, "", leftOut(hidden)))
+	}
 	return append(rows, s.Ending(terminal)...)
+}
+
+// leftOut explains the gaps in the numbers of the steps.
+func leftOut(numbers []string) string {
+	const mostNamed = 4
+	switch {
+	case len(numbers) == 1:
+		return fmt.Sprintf("(move %s is left out, because no agent can see it)", numbers[0])
+	case len(numbers) <= mostNamed:
+		return fmt.Sprintf("(moves %s are left out, because no agent can see them)", printable.Enumerate(numbers, "and"))
+	}
+	return fmt.Sprintf("(%d moves are left out, because no agent can see them)", len(numbers))
 }
 
 const (

@@ -11,7 +11,6 @@ import (
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
-	"github.com/caulk-go/caulk/internal/walk"
 )
 
 // headline returns Result.Brief and Result.Headline.
@@ -148,17 +147,16 @@ func unreached(r *explorer.Report) string {
 	return printable.Enumerate(names, "and")
 }
 
-// Length returns the length of a path as its story tells it, and separately that of its loop.
+// Length returns the length of a path, and separately that of its loop.
 func Length(v *explorer.Violation) string {
 	if v.LoopFrom == nil {
-		return "after " + plural(v.Moves-walk.Hidden(v.Path), "move")
+		return "after " + plural(v.Moves, "move")
 	}
-	before := *v.LoopFrom - walk.Hidden(v.Path[:max(0, min(*v.LoopFrom, len(v.Path)))])
-	loop := len(v.Path) - walk.Hidden(v.Path) - before
-	if before == 0 {
+	loop := len(v.Path) - *v.LoopFrom
+	if *v.LoopFrom == 0 {
 		return "in a loop of " + plural(loop, "move")
 	}
-	return fmt.Sprintf("after %s and a loop of %d", plural(before, "move"), loop)
+	return fmt.Sprintf("after %s and a loop of %d", plural(*v.LoopFrom, "move"), loop)
 }
 
 // InAll returns "in all 5 states".

@@ -5,12 +5,11 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/sys/pace"
-	"github.com/caulk-go/caulk/internal/walk"
 )
 
 // BrokenTwin returns the clause that announces the violation of a broken twin.
 func BrokenTwin(v *explorer.Violation) string {
-	return fmt.Sprintf("the broken twin violates %q after %s; the search of the fixed twin begins", v.Property, plural(v.Moves-walk.Hidden(v.Path), "move"))
+	return fmt.Sprintf("the broken twin violates %q after %s; the search of the fixed twin begins", v.Property, plural(v.Moves, "move"))
 }
 
 // Step says what a running search is doing. It is empty while one without an effort explores
