@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/agent/tcp"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/model"
 )
@@ -109,5 +110,31 @@ func (w *walker) addUnaware(s *story.Story) {
 				add(m.Gone, m.From)
 			}
 		}
+	}
+}
+
+// nameOnlyLosses tells a disconnect as the loss of a message, if that is all that a reader can see of
+// it. A search finds such a break from either end, and the story should not depend on which.
+func (w *walker) nameOnlyLosses(s *story.Story) {
+	if !call.HasLateEnds(w.stepper.System()) {
+		return
+	}
+	touched := map[int][]*story.Message{}
+	for i, m := range s.Messages {
+		if number := cmp.Or(m.Broken, m.Gone); number > 0 {
+			touched[number] = append(touched[number], &s.Messages[i])
+		}
+	}
+	for i, e := range w.effects {
+		isIdle := e.move.Kind == model.Disconnect && e.move.Body == connection.Idle
+		step, messages := &s.Steps[i], touched[i+1]
+		if !isIdle || len(step.Unaware) > 0 || len(messages) != 1 || messages[0].Gone == 0 || messages[0].Sent > i {
+			continue
+		}
+		m := messages[0]
+		m.Lost, m.Gone, m.Broken = i+1, 0, 0
+		step.Agent, step.Sent, step.Receives = m.To, m.Sent, m.Kind
+		step.Who = printable.Line(participants(w.sys, m.From, m.To))
+		step.What = m.Text + " " + model.Move{Kind: model.Disconnect}.Does()
 	}
 }

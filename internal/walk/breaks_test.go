@@ -138,6 +138,30 @@ func TestAStoryExplainsABreak(t *testing.T) {
 	}
 }
 
+func TestABreakThatOnlyLosesAMessageIsToldAsThatLoss(t *testing.T) {
+	const idle, leave = "Disconnect {idle connection;2->1}", "Reconnect {old connection;1->2}"
+	for _, c := range []struct {
+		labels []string
+		want   string // of the disconnect, which is the last but one
+	}{
+		{[]string{"send 1", idle, leave}, "agent 1 → agent 2: 1 is lost with the connection"},
+		{[]string{"send 1", idle, "{int;1->2}"}, "agent 1: loses its connection to agent 2"},
+		{[]string{"send 1", "send 1", idle, leave}, "agent 1: loses its connection to agent 2"},
+	} {
+		var path []trace.Step
+		for _, label := range c.labels {
+			path = append(path, trace.Step{Label: label, MaxBehind: 2})
+		}
+		s := along(numberers(0), path, "")
+		number := len(path) - 1
+		step := s.Step(number)
+		isLost := s.Messages[0].Lost == number
+		if got := step.Who + ": " + step.What; got != c.want || isLost != strings.Contains(c.want, "is lost") {
+			t.Errorf("%q is told as %q, with %+v; want %q", c.labels, got, s.Messages[0], c.want)
+		}
+	}
+}
+
 func remarksOf(s *story.Story) string {
 	var remarks []string
 	for i := range s.Steps {

@@ -164,6 +164,7 @@ func tell(words Words, o trace.Outcome, failure stepper.Failure, loopFrom *int) 
 	}
 	s.Messages = messages.end()
 	w.addUnaware(s)
+	w.nameOnlyLosses(s)
 	w.addLabelled(s)
 	w.explain(s)
 	return s

@@ -99,7 +99,12 @@ func TestAForecastByCallsTakesNoSliceFromAProver(t *testing.T) {
 		}
 		p := Open()
 		p.lends = s.lends()
-		if isLent := s.borrowerFrom(s.find(SmallerSearch), p, s.facts) != nil; isLent != (aim == AtAnything) {
+		ladder := s.find(SmallerSearch)
+		if s.borrowerFrom(ladder, p, s.facts) != nil {
+			t.Errorf("aim %d: the ladder lends its first work, so a quick proof reports no smaller setting", aim)
+		}
+		ladder.Work = firstWork.Of(unit)
+		if isLent := s.borrowerFrom(ladder, p, s.facts) != nil; isLent != (aim == AtAnything) {
 			t.Errorf("aim %d: the ladder lends a slice: %v", aim, isLent)
 		}
 	}

@@ -59,11 +59,15 @@ func (s *Schedule) canGive(a *Account) bool {
 	return a.KnowsWinner || (a.Kind.Proves() && (a.Kind != BreadthFirst || !s.SeeksBugs))
 }
 
+// firstWork is the part of an effort of 1 that a strategy neither gives nor lends. It is enough for the
+// smallest settings.
+const firstWork cost.Part = 200
+
 // hasGivenEnough reports whether a strategy should use its next slice itself. It keeps its first
-// work, so that it can win a small setting, and then an eighth.
+// work, and then an eighth.
 func (s *Schedule) hasGivenEnough(a *Account) bool {
-	const first, kept cost.Part = 200, 8
-	own := a.Work - a.received - first.Of(s.Unit)
+	const kept cost.Part = 8
+	own := a.Work - a.received - firstWork.Of(s.Unit)
 	return a.given+own >= own*cost.Work(kept)
 }
 
@@ -105,7 +109,7 @@ func (s *Schedule) receiverOfHunts(hunts *Account) *Account {
 //
 // Row: recall/natural/rebalance and recall/natural/snapshot are missed without the loan.
 func (s *Schedule) borrowerFrom(runner *Account, p Phase, f Facts) *Account {
-	if !p.lends || runner.Kind != SmallerSearch || f.Ladder == nil {
+	if !p.lends || runner.Kind != SmallerSearch || f.Ladder == nil || runner.Work < firstWork.Of(s.Unit) {
 		return nil
 	}
 	if !s.precedesSystem(f.Ladder) && !s.isBeyondReach(s.forecastByCalls()) {

@@ -59,16 +59,21 @@ func canBreakAlone(sys *model.System) bool {
 	return slices.ContainsFunc(model.Faults(), func(f model.Fault) bool { return !f.OfAgents() && f.Allowed(sys) })
 }
 
-// assumptionAboutBreaks returns what the limit of model.System.Behind leaves out, or "".
+// assumptionAboutBreaks returns what the limit of model.System.Behind leaves out, and what the method
+// Disconnected relies on, or "".
 func assumptionAboutBreaks(sys *model.System) string {
 	limit, isAssumed := sys.Behind()
-	switch {
-	case !isAssumed:
-		return ""
-	case limit > 0:
-		return fmt.Sprintf("no agent is more than %s behind its peer", printable.Plural(int64(limit), "connection"))
-	case call.HasNotices(sys):
-		return "a connection breaks at both ends at once, and Disconnected runs before the next one delivers"
+	text := "a connection breaks at both ends at once"
+	if limit > 0 {
+		text = fmt.Sprintf("no agent is more than %s behind its peer", printable.Plural(int64(limit), "connection"))
 	}
-	return "a connection breaks at both ends at once"
+	switch canNotice := call.CanNotice(sys); {
+	case isAssumed && canNotice:
+		return text + ", and Disconnected runs before the next one delivers"
+	case isAssumed:
+		return text
+	case canNotice:
+		return "Disconnected runs before the next connection delivers"
+	}
+	return ""
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -88,12 +89,14 @@ func TestPathWithANoticeToANewProcess(t *testing.T) {
 	}
 }
 
-// The search must go on from the stored states, and end as a new one does.
+// The search must go on from the stored states. It leaves out late ends: v0.1.9 says so in a caveat, and later releases in a note.
 func TestCheckpointWithALateEnd(t *testing.T) {
 	r, err := explorer.Explore(t.Context(), asking(), explorer.Options{Resume: "testdata/asking.checkpoint"})
 	check(t, err)
 	isLate := func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatLateEnd }
-	if r.Verdict != explorer.Holds || r.States != 248 || len(r.Notes) > 0 || !slices.ContainsFunc(r.Caveats, isLate) {
+	hasCaveat := len(r.Notes) == 0 && slices.ContainsFunc(r.Caveats, isLate)
+	hasNote := len(r.Notes) == 1 && strings.Contains(r.Notes[0], "a new search")
+	if r.Verdict != explorer.Holds || r.States != 248 || hasCaveat == hasNote {
 		t.Errorf("%s in %d states, with the notes %q and the caveats %v", r.Verdict, r.States, r.Notes, r.Caveats)
 	}
 }
