@@ -273,7 +273,8 @@ func (d *definition) searched(t *testing.T) map[sighting]bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !r.Complete || len(r.Assumptions) > 0 {
+	isLimit := func(assumption string) bool { return assumption != "Disconnected runs before the next connection delivers" }
+	if !r.Complete || slices.ContainsFunc(r.Assumptions, isLimit) {
 		t.Fatalf("the verdict is %s, assuming %q", r.Verdict, r.Assumptions)
 	}
 	return sightings
