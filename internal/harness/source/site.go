@@ -1,7 +1,9 @@
 package source
 
 import (
+	"path"
 	"reflect"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -89,6 +91,18 @@ func (a Adapters) distance(callee, f runtime.Frame) distance {
 func Frame(function, file string, line int) steps.Frame { return self().frame(function, file, line) }
 
 func (p program) frame(function, file string, line int) steps.Frame {
-	name := plainName.Replace(function)
-	return steps.Frame{Function: name[strings.LastIndex(name, "/")+1:], File: p.locate(file), Line: line}
+	return steps.Frame{Function: shortName(plainName.Replace(function)), File: p.locate(file), Line: line}
+}
+
+// majorVersion matches a package that is named after a major version. "v1" is none: it is the real name of many packages of APIs.
+var majorVersion = regexp.MustCompile(`^v(?:[2-9]|[1-9]\d+)((?:_test)?\..*)`)
+
+// shortName removes the folders from a full name: "a.org/db/v2.Open" becomes "db.Open".
+func shortName(name string) string {
+	folder, short := path.Split(name)
+	parts := majorVersion.FindStringSubmatch(short)
+	if parts == nil || folder == "" {
+		return short
+	}
+	return path.Base(folder) + parts[1]
 }

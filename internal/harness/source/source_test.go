@@ -57,6 +57,21 @@ func TestSite(t *testing.T) {
 	}
 }
 
+func TestAPackageIsNotNamedAfterItsMajorVersion(t *testing.T) {
+	for function, want := range map[string]string{
+		"a.org/db/v2.(*DB).Get":    "db.DB.Get",
+		"a.org/db/v10_test.TestDB": "db_test.TestDB",
+		"a.org/db/v2/wal.Open":     "wal.Open",
+		"a.org/core/v1.Pod.Size":   "v1.Pod.Size",
+		"a.org/v2ray.Dial":         "v2ray.Dial",
+		"v2.Open":                  "v2.Open",
+	} {
+		if got := Frame(function, "", 0).Function; got != want {
+			t.Errorf("%s is named %s, want %s", function, got, want)
+		}
+	}
+}
+
 type wrapper[T any] struct{}
 
 func (*wrapper[T]) stack() []uintptr {
