@@ -103,7 +103,7 @@ func (s *session) searchForCheck() (result testcall.Result, err error) {
 	}
 	result.Verdict, result.Passes = s.verdict(r)
 	if result.Passes {
-		result.Details = slices.Concat(optionGaps(s.options), fixedGaps(s.options), []string{nextAfterPass(s.options)})
+		result.Details = slices.Concat(optionGaps(r, s.options), fixedGaps(s.options), []string{nextAfterPass(s.options)})
 	}
 	return result, nil
 }

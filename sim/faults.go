@@ -36,13 +36,14 @@ const (
 //
 // Even without Zeros, a power failure can keep a later sector of an append and lose an earlier one, which then reads as zeros.
 const (
-	DiskErrors Faults = Drifts << (1 + iota) // a read, write, sync, open or rename fails, once or for a while, or the disk is read-only for a while; a failed sync loses data
-	FullDisks                                // for a while, no file can grow, be created or be renamed; a sync of appended data fails, and loses data
-	Zeros                                    // after a power failure, a file can have its new length, but end in zeros in place of bytes that were not synced
-	Corruption                               // a node starts again, and a sector of a file has changed; see Options.Damaged
-	Wipes                                    // a node starts again with an empty disk; see Options.Damaged
-	ClockJumps                               // wall clocks start apart, and are set forward or back; monotonic clocks are not; see Options.Skew
-	LostNames                                // a power failure can lose a new file or folder, even a synced one, until its parent folder is synced, as POSIX allows
+	DiskErrors   Faults = Drifts << (1 + iota) // a read, write, sync, open or rename fails, once or for a while, or the disk is read-only for a while; a failed sync loses data
+	FullDisks                                  // for a while, no file can grow, be created or be renamed; a sync of appended data fails, and loses data
+	Zeros                                      // after a power failure, a file can have its new length, but end in zeros in place of bytes that were not synced
+	Corruption                                 // a node starts again, and a sector of a file has changed; see Options.Damaged
+	Wipes                                      // a node starts again with an empty disk; see Options.Damaged
+	ClockJumps                                 // wall clocks start apart, and are set forward or back; monotonic clocks are not; see Options.Skew
+	LostNames                                  // a power failure can lose a new file or folder, even a synced one, until its parent folder is synced, as POSIX allows
+	SmallBuffers                               // in most executions, connections have buffers of 4 or 16 KiB in place of 128 KiB, so writes block sooner
 )
 
 // faultTable has the kinds of steps for each kind of faults, and what a verdict calls them.
@@ -73,7 +74,7 @@ func (o *Options) completeFaults() error {
 	switch {
 	case o.With&o.Without != 0:
 		return errors.New("the sim.Options have the same fault in With and in Without: remove it from one")
-	case o.With >= LostNames<<1:
+	case o.With >= SmallBuffers<<1:
 		return errors.New("the sim.Options have unknown faults in With: combine only the constants of package sim")
 	case o.Damaged < 0 || o.Damaged > 0 && !o.has(Corruption|Wipes):
 		return fmt.Errorf("the sim.Options have %d Damaged nodes: that must be positive, and needs Corruption or Wipes in With", o.Damaged)
@@ -120,6 +121,9 @@ func faultLines(r *search.Report, o Options) (lines []string) {
 	}
 	if o.has(LostNames) {
 		add("a power failure can lose any number of new names that need a sync of their folder")
+	}
+	if o.has(SmallBuffers) {
+		add("the buffers of connections can be as small as 4 KiB")
 	}
 	if o.has(ClockJumps) {
 		add("each wall clock can be wrong by up to %v (to change that, set Options.Skew)", o.Skew)

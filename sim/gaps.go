@@ -58,6 +58,20 @@ func faultGaps(o Options) (lines []string) {
 	return lines
 }
 
+const addSmallBuffers = "add sim.SmallBuffers to Options.With"
+
+// bufferGaps returns a line if no write to a socket has blocked.
+func bufferGaps(r *search.Report, o Options) []string {
+	const what = "full socket buffers, because no write has ever blocked"
+	switch {
+	case r.HasBlockedWrite:
+		return nil
+	case o.has(SmallBuffers):
+		return []string{gap(what, "send more data at once: even sim.SmallBuffers hold 8 KiB")}
+	}
+	return []string{gap(what, addSmallBuffers)}
+}
+
 // linuxGaps returns a line with the features that nodes have asked for in vain, if there are any.
 func linuxGaps(features []string) []string {
 	if len(features) == 0 {
@@ -68,7 +82,10 @@ func linuxGaps(features []string) []string {
 }
 
 // optionGaps lists what else an option would add to the search.
-func optionGaps(o Options) (lines []string) {
+func optionGaps(r *search.Report, o Options) (lines []string) {
+	if r.HasBlockedWrite && !o.has(SmallBuffers) { // otherwise bufferGaps names the fault
+		lines = append(lines, gap("small socket buffers", addSmallBuffers))
+	}
 	if !o.has(LostNames) {
 		lines = append(lines, gap("a power failure that loses a new file because its folder was not synced", "add sim.LostNames to Options.With"))
 	}

@@ -36,7 +36,8 @@ type Options struct {
 	// Without are the faults that never happen.
 	Without Faults
 
-	// With are further faults, which are not in AllFaults: DiskErrors, FullDisks, Zeros, Corruption, Wipes, ClockJumps and LostNames.
+	// With are further faults, which are not in AllFaults: DiskErrors, FullDisks, Zeros, Corruption, Wipes, ClockJumps, LostNames
+	// and SmallBuffers.
 	With Faults
 
 	// Damaged is how many nodes of an execution can have Corruption or Wipes, each any number of times. The default is 1.

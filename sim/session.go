@@ -156,6 +156,7 @@ func (s *session) settings() *search.Search {
 	settings := &search.Search{
 		Test: s, Duration: o.Duration, Faults: o.kinds(), Drift: o.drift(), Skew: o.Skew, Zeros: o.has(Zeros), Lost: o.Lost, Seed: testflag.Seed(),
 		Work: int64(o.Effort) * search.WorkPerEffort, Executions: o.Executions, IsIsolated: o.Isolate, LostNames: o.has(LostNames),
+		SmallBuffers: o.has(SmallBuffers),
 	}
 	if s.announces {
 		settings.Found = s.announce

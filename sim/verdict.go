@@ -32,6 +32,9 @@ func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
 	lines = append(lines, searchLines(r)...)
 	lines = append(lines, neverReturned(r)...)
 	lines = append(lines, s.variableWarnings()...)
+	for _, nested := range r.Nested {
+		lines = append(lines, "warning: a goroutine read-locks a mutex at "+printable.Line(nested)+", which can be a deadlock if a writer comes in between")
+	}
 	if r.Varies != "" {
 		lines = append(lines, "warning: "+r.Varies)
 	}
@@ -43,6 +46,7 @@ func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
 	}
 	lines = append(lines, assumptions(r, s.options)...)
 	lines = append(lines, faultGaps(s.options)...)
+	lines = append(lines, bufferGaps(r, s.options)...)
 	lines = append(lines, linuxGaps(r.Lacks)...)
 	switch {
 	case r.IsLate: // what is missing may only need more executions

@@ -6,9 +6,9 @@ import (
 	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
-// A story names the goroutines that hold a mutex. The claims of a lock cannot tell it that: they
-// do not distinguish the readers of one process. So a lock has a second list, which decides nothing
-// in an execution. That list can lack a holder. It has a wrong one only if a reader unlocks for another.
+// A story names the goroutines that hold a mutex, and a Nesting is known by them. The claims of a lock cannot tell
+// that: they do not distinguish the readers of one process. So a lock has a second list, which never decides who gets
+// the mutex. That list can lack a holder. It has a wrong one only if a reader unlocks for another.
 
 // locker is a goroutine that has locked a mutex.
 type locker struct {
@@ -30,21 +30,16 @@ type Holder struct {
 }
 
 // noteLock records that the caller locks the mutex.
-func (l *lock) noteLock(k *Kernel, c claim, s *Site) {
-	if k.NamesHolders {
-		l.lockers = append(l.lockers, locker{bubble.Running(), c.task.id, c.task.process, s, c.isShared})
-	}
+func (l *lock) noteLock(c claim, s *Site) {
+	l.lockers = append(l.lockers, locker{bubble.Running(), c.task.id, c.task.process, s, c.isShared})
 }
 
 // noteTry is noteLock for a TryLock, which fails if the mutex is held outside of the simulation.
-func (l *lock) noteTry(k *Kernel, c claim, s *Site) {
-	if !k.NamesHolders {
-		return
-	}
+func (l *lock) noteTry(c claim, s *Site) {
 	succeeds := l.tryLock(c)
 	if succeeds {
 		l.unlock(c)
-		l.noteLock(k, c, s)
+		l.noteLock(c, s)
 	}
 }
 

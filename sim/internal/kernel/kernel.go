@@ -31,6 +31,12 @@ type Host interface {
 	// Inherits reports that a process locks a mutex which another one held when it was killed.
 	Inherits(p, dead *Process)
 
+	// Nests is called before a nested read lock, unless a writer already waits. It can call AwaitWriter.
+	Nests(p *Process, n Nesting)
+
+	// WriteLocks is called before each write lock that follows the first call of Nests.
+	WriteLocks(MutexID)
+
 	// Fail reports what no execution may do, and Refuse what cannot be simulated. They must call Stop. The stack can be empty.
 	Fail(p *Process, property, reason string, stack bubble.Stack)
 	Refuse(p *Process, reason string, stack bubble.Stack)
@@ -66,7 +72,7 @@ type Kernel struct {
 
 	CallsC bool // a call of C has ended the execution
 
-	NamesHolders bool // Waiters also returns who holds each mutex
+	ListsBlocked bool // or else Blocked returns nothing
 
 	Preempted bubble.Stack // of the last goroutine at plan.Noise.PreemptAt
 
@@ -79,6 +85,7 @@ type Kernel struct {
 	current   *task
 	ready     []*task
 	woken     []woken // they are no tasks yet
+	blocked   map[bubble.Thread]Blocked
 	locks     locks
 	wakeUps   int
 	second    second
@@ -131,6 +138,7 @@ type task struct {
 func New(host Host, seed uint64, noise plan.Noise, sites *Sites) *Kernel {
 	k := &Kernel{Random: newRandom(seed), host: host, noise: noise, sites: sites, Memory: math.MaxUint64}
 	k.locks.orphans = map[mutex]*Process{}
+	k.blocked = map[bubble.Thread]Blocked{}
 	return k
 }
 
@@ -314,6 +322,7 @@ func (k *Kernel) run(t *task) {
 	k.load(t.process)
 	k.Trace.add(k.now, t.process, switchSite)
 	k.runTurn(t)
+	k.noteTurn(t)
 	if stack := k.stuck.Load(); stack != nil {
 		k.host.Fail(t.process, NoEndlessLoop, "a goroutine computes or recurses without end"+within(*stack), *stack)
 	}

@@ -19,6 +19,8 @@ type locks struct {
 	last       *lock // the last one that was acquired
 
 	orphans map[mutex]*Process // those that dead processes have held
+
+	hasNested bool // there has been a Nesting
 }
 
 type lock struct {
@@ -28,7 +30,8 @@ type lock struct {
 	holders []claim
 	waiters []claim // the oldest first
 	queue   Queue
-	lockers []locker // only with Kernel.NamesHolders
+	lockers []locker
+	stalled *Queue // see AwaitWriter; can be nil
 
 	isForeign bool // the real mutex was locked although it had no holder, so its first holder waits
 }
@@ -56,15 +59,23 @@ func (ls *locks) use(k *Kernel, e *bubble.Event, s *Site) {
 	switch e.Op {
 	case "Lock", "RLock":
 		l.forgetIfFree()
+		if l.reportNesting(k, c, s) { // meanwhile, another goroutine can have unlocked the mutex
+			l = ls.find(e.Object, k.ownerOf(e.Object), m)
+			l.forgetIfFree()
+			c.since = k.now
+		}
+		if !c.isShared {
+			l.reportWriter(k)
+		}
 		l.acquire(k, c)
-		l.noteLock(k, c, s)
+		l.noteLock(c, s)
 		ls.last = l
 		ls.inherit(k, m, s)
 	case "TryLock", "TryRLock":
 		l.forgetIfFree()
 		if c.fits(l.holders) {
 			l.holders = append(l.holders, c)
-			l.noteTry(k, c, s)
+			l.noteTry(c, s)
 		}
 	default:
 		l.release(k.current.process)
@@ -112,13 +123,7 @@ type Waiter struct {
 // Waiters returns the goroutines that have waited for at least some time, the longest first.
 func (k *Kernel) Waiters(least time.Duration) (all []Waiter) {
 	for _, l := range k.locks.all {
-		claims := slices.Clone(l.waiters)
-		for _, c := range l.holders {
-			if l.isForeign && c.task.thread.WaitsForMutex(c.task.id) {
-				claims = append(claims, c)
-			}
-		}
-		for _, c := range claims {
+		for _, c := range l.waitingClaims() {
 			if k.now-c.since >= least && !c.task.process.IsDead {
 				all = append(all, Waiter{c.task.process.Machine, c.task.thread.Stack(), k.now - c.since, l.isForeign, l.holdersFor(c.task)})
 			}
@@ -126,6 +131,17 @@ func (k *Kernel) Waiters(least time.Duration) (all []Waiter) {
 	}
 	slices.SortStableFunc(all, func(a, b Waiter) int { return cmp.Compare(b.For, a.For) })
 	return all
+}
+
+// waitingClaims returns the claims that wait in the kernel, or for the real mutex.
+func (l *lock) waitingClaims() []claim {
+	claims := slices.Clone(l.waiters)
+	for _, c := range l.holders {
+		if l.isForeign && c.task.thread.WaitsForMutex(c.task.id) {
+			claims = append(claims, c)
+		}
+	}
+	return claims
 }
 
 // acquire waits in the order of arrival, so that no goroutine starves. Go's mutexes promise that, too.
@@ -244,6 +260,7 @@ func (ls *locks) find(address uintptr, owner *Process, m mutex) *lock {
 	l.address, l.owner, l.mutex = address, owner, m
 	l.isForeign = false
 	l.lockers = l.lockers[:0]
+	l.stalled = nil
 	ls.all = append(ls.all, l)
 	return l
 }

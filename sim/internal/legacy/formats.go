@@ -8,10 +8,11 @@ const (
 	V1 Format = "caulk/plan/v1"
 	V2 Format = "caulk/plan/v2"
 	V3 Format = "caulk/plan/v3"
+	V4 Format = "caulk/plan/v4" // is simulated like today's, but has neither small buffers nor stalls of nested read locks
 )
 
 // Formats returns all earlier formats.
-func Formats() []Format { return []Format{V1, V2, V3} }
+func Formats() []Format { return []Format{V1, V2, V3, V4} }
 
 // Behaviours returns how plans of the format are simulated. No other code compares formats.
 func (f Format) Behaviours() Behaviours {

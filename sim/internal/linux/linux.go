@@ -28,6 +28,8 @@ type System struct {
 	Jitter   time.Duration
 	Seed     uint64
 
+	HasBlockedWrite bool // a write to a socket has found its buffers full
+
 	state
 }
 

@@ -222,6 +222,10 @@ func (c call) send(d *descriptor, p []byte, to netip.AddrPort, flags uintptr) (i
 	for {
 		n, errno := d.socket.Write(p[sent:], to)
 		sent += n
+		isPipe := d.family == 0
+		if errno == syscall.EAGAIN && !isPipe {
+			c.HasBlockedWrite = true
+		}
 		switch {
 		case d.blocks(flags) && sent < len(p) && (errno == 0 || errno == syscall.EAGAIN):
 			c.Kernel.Wait(&d.directions[writing].queue)

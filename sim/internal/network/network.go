@@ -23,8 +23,9 @@ type Network struct {
 	Observe       func(Message) // can be nil
 	ObserveChange func(Change)  // can be nil
 
-	Splits bool // a segment can end at any byte of a write that follows other bytes
-	Legacy legacy.Behaviours
+	Splits  bool // a segment can end at any byte of a write that follows other bytes
+	Buffers int  // unless it is 0, the size of the buffers of a new socket for a stream
+	Legacy  legacy.Behaviours
 
 	HasPrivate bool // see Host.Private
 	HasTraffic bool // a packet was sent between two hosts, of which neither is the first

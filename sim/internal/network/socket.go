@@ -41,7 +41,10 @@ type packet struct {
 
 // Socket returns a new socket.
 func (h *Host) Socket(isStream bool) *Socket {
-	const buffer = 128 << 10
+	buffer := 128 << 10
+	if isStream && h.net.Buffers > 0 {
+		buffer = h.net.Buffers
+	}
 	return &Socket{IsStream: isStream, SendBuffer: buffer, ReceiveBuffer: buffer, KeepAlive: defaultKeepAlive, host: h}
 }
 

@@ -345,6 +345,9 @@ func (h *Host) answer(client *Socket) {
 		s.UserTimeout = listener.UserTimeout
 		s.SetKeepAlive(listener.KeepAlive)
 	}
+	if h.net.Buffers > 0 { // as on Linux, a server can ask for larger ones at its listener
+		s.SendBuffer, s.ReceiveBuffer = listener.SendBuffer, listener.ReceiveBuffer
+	}
 	s.send(synAck, nil)
 	listener.backlog = append(listener.backlog, s)
 	listener.changed()

@@ -19,7 +19,7 @@ import (
 )
 
 // format is the version of new files and words.
-const format = "caulk/plan/v4"
+const format = "caulk/plan/v5"
 
 type stored struct {
 	Format   string
@@ -91,7 +91,8 @@ func (s stored) check() (path []string, err error) {
 	if s.Format != format && s.oldFormat() == "" {
 		return []string{"Format"}, fmt.Errorf("it has the format %.40q, not %s", s.Format, format)
 	}
-	field := outOfRange(atLeast("Preempt", s.Preempt, 0), span("Jitter", s.Jitter), span("Lag", s.Lag), span("Skew", s.Skew), span("Focus", s.Focus), number{"Drift", s.Drift, 0, 500_000})
+	field := outOfRange(atLeast("Preempt", s.Preempt, 0), number{"Buffers", int64(s.Buffers), 0, 1 << 30},
+		span("Jitter", s.Jitter), span("Lag", s.Lag), span("Skew", s.Skew), span("Focus", s.Focus), number{"Drift", s.Drift, 0, 500_000})
 	if field != "" {
 		return []string{field}, fmt.Errorf("its noise is out of range in %q", field)
 	}
@@ -116,6 +117,8 @@ func (s Step) check() (field string, err error) {
 		return "IsReadOnly", errors.New("IsReadOnly, which fits only a diskerror without an Access")
 	case s.AtDisk && s.AtLock:
 		return "AtLock", errors.New("both AtDisk and AtLock")
+	case s.AtNested && (s.Kind != Stall || s.AtDisk || s.AtLock):
+		return "AtNested", errors.New("AtNested, which fits only a stall without AtDisk and AtLock")
 	case s.After > 0 && !s.Kind.IsLocal(), s.After == 0 && s.Kind == Stall:
 		return "After", errors.New("an After that does not fit its kind")
 	}

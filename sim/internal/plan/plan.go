@@ -47,6 +47,9 @@ type Noise struct {
 	// LostNames lets a power failure lose a synced file or folder until the folder that contains it is synced.
 	LostNames bool `json:",omitzero"`
 
+	// Buffers, unless it is 0, is the size in bytes with which the buffers of each connection start.
+	Buffers int `json:",omitzero"`
+
 	// Libraries makes it a point when any library locks a mutex, if each process has its own variables of that library.
 	Libraries bool `json:",omitzero"`
 
@@ -68,10 +71,12 @@ type Step struct {
 
 	// After, unless it is 0, makes a fault wait for that point of its node, counted from 1, also across a restart. With
 	// AtDisk, only changes of the disk count. With AtLock, each line that locks a mutex counts once, so that a few busy lines
-	// do not get most faults.
-	After  int  `json:",omitzero"`
-	AtDisk bool `json:",omitzero"`
-	AtLock bool `json:",omitzero"`
+	// do not get most faults. With AtNested, only a read lock counts whose goroutine already holds one on the same mutex. Only
+	// a Stall can wait for that, and it then ends as soon as a writer waits for the mutex.
+	After    int  `json:",omitzero"`
+	AtDisk   bool `json:",omitzero"`
+	AtLock   bool `json:",omitzero"`
+	AtNested bool `json:",omitzero"`
 
 	IsFinal  bool `json:",omitzero"` // the node does not start again, if the test allows that
 	LosesAll bool `json:",omitzero"` // a power failure keeps only what is durable

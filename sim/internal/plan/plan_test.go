@@ -38,8 +38,8 @@ func TestFileKeepsAPlan(t *testing.T) {
 }
 
 func TestAPlanKeepsItsFormat(t *testing.T) {
-	for version, want := range map[string]legacy.Format{"v1": legacy.V1, "v2": legacy.V2, "v3": legacy.V3, "v4": ""} {
-		file := strings.Replace(string(sample.File("p")), "v4", version, 1)
+	for version, want := range map[string]legacy.Format{"v1": legacy.V1, "v2": legacy.V2, "v3": legacy.V3, "v4": legacy.V4, "v5": ""} {
+		file := strings.Replace(string(sample.File("p")), "v5", version, 1)
 		p, err := Parse([]byte(file))
 		again, _ := ParseWord(p.Word())
 		hasVersion := again.OldFormat == want
@@ -52,9 +52,10 @@ func TestAPlanKeepsItsFormat(t *testing.T) {
 func TestDamagedFilesAreRefused(t *testing.T) {
 	for want, change := range map[string][2]string{
 		"no plan":           {"{", "["},
-		"caulk/plan/v9":     {"v4", "v9"},
+		"caulk/plan/v9":     {"v5", "v9"},
 		"unknown kind":      {"stall", "flood"},
 		"fits only a disk":  {`"Skip": 2`, `"IsReadOnly": true`},
+		"fits only a stall": {`"Skip": 2`, `"AtNested": true`},
 		"unknown access":    {"sync", "spin"},
 		"out of range":      {`"At": 1`, `"At": -1`},
 		"does not fit":      {`"stall"`, `"reset"`},
@@ -69,7 +70,7 @@ func TestDamagedFilesAreRefused(t *testing.T) {
 
 func TestErrorsNameTheLine(t *testing.T) {
 	for _, change := range [][2]string{
-		{"v4", "v9"}, {"stall", "flood"}, {`"At": 1`, `"At": -1`}, {`"Jitter": 1`, `"Jitter": -1`},
+		{"v5", "v9"}, {"stall", "flood"}, {`"At": 1`, `"At": -1`}, {`"Jitter": 1`, `"Jitter": -1`},
 		{`"stall"`, "stall"}, {`"stall"`, "7"}, {`"Jitter": 1`, `"Jitter": 0.1`},
 	} {
 		before, after, _ := strings.Cut(string(sample.File("p")), change[0])

@@ -15,6 +15,9 @@ func (s *Search) Allows(p plan.Plan) bool {
 	if p.LostNames && !s.LostNames {
 		return false
 	}
+	if p.Buffers > 0 && !s.SmallBuffers {
+		return false
+	}
 	isExcluded := func(step plan.Step) bool { return step.Kind != plan.Action && !slices.Contains(s.Faults, step.Kind) }
 	return !slices.ContainsFunc(p.Steps, isExcluded) && p.Drift <= s.Drift && (s.Zeros || !p.Zeros) &&
 		(p.Skew == 0 || p.Skew <= s.Skew && slices.Contains(s.Faults, plan.Jump))

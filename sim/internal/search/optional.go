@@ -45,6 +45,9 @@ func (p *planner) optionalNoise(n plan.Noise) plan.Noise {
 	if p.search.Skew > 0 {
 		n.Skew = pick(p, 0, p.skew())
 	}
+	if p.search.SmallBuffers {
+		n.Buffers = pick(p, 0, 4<<10, 4<<10, 16<<10) // Linux shrinks them to 4 KiB when it is short of memory
+	}
 	return n
 }
 

@@ -69,6 +69,9 @@ type line struct {
 
 func (p *pool) add(j job) { p.jobs = append(p.jobs, &pending{job: j}) }
 
+// addFirst adds a job that comes before all others.
+func (p *pool) addFirst(j job) { p.jobs = slices.Insert(p.jobs, 0, &pending{job: j}) }
+
 func (p *pool) enlist(helpers []Helper) {
 	p.lines = make(chan line, lookahead+2*len(helpers)) // no reader ever waits
 	for _, conn := range helpers {

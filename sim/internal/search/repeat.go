@@ -13,6 +13,8 @@ import (
 type job struct {
 	Plan    plan.Plan
 	Repeats bool // also if it has no violation
+
+	isFollowUp bool // it comes from the nestingPlanner
 }
 
 // runner executes jobs in this process, and notices when a plan does not determine its execution.

@@ -35,6 +35,8 @@ type Search struct {
 	Zeros     bool          // see plan.Noise
 	LostNames bool          // see plan.Noise
 
+	SmallBuffers bool // some plans have plan.Noise.Buffers
+
 	IsIsolated bool // see sim.Options.Isolate
 
 	Work       int64 // unless there are Executions
@@ -81,6 +83,7 @@ type Report struct {
 	Sweeps          int
 	Repeated        int  // executions whose traces were compared
 	HasTraffic      bool // as in world.Result, in any execution
+	HasBlockedWrite bool // the same
 	IsLate          bool // it has ended at the Deadline
 
 	Subtests Subtests
@@ -91,6 +94,7 @@ type Report struct {
 	Failure *Failure // or nil
 	Varies  string   // the first world.Result.Varies
 	Lacks   []string // as in world.Result, of all executions, sorted
+	Nested  []string // the world.Nesting.Lines of all executions, sorted
 	Unused  string   // why a helper was of no use; can be empty
 }
 
@@ -135,6 +139,7 @@ func (s *Search) Run() (*Report, error) {
 	report.Returns = make([]int, len(first.Returns))
 	report.Trusted = first.Trusted
 	plans := newPlanner(s, first)
+	nestings := &nestingPlanner{tries: map[string]int{}}
 	pool := &pool{runner: r, greeting: greetingOf(first)}
 	defer pool.close()
 
@@ -143,7 +148,9 @@ func (s *Search) Run() (*Report, error) {
 		if err := refusalOf(j.Plan, result, first.Shape); err != nil {
 			return report, err
 		}
-		plans.learn(j.Plan, result)
+		if !j.isFollowUp {
+			plans.learn(j.Plan, result)
+		}
 		report.add(j, result, plans)
 		report.Unused = pool.complaint
 		if result.Fails() {
@@ -164,6 +171,13 @@ func (s *Search) Run() (*Report, error) {
 			next := plans.next()
 			next.MustStart = !first.IsUnstarted
 			pool.add(job{Plan: next, Repeats: made < firstRepeats || made%repeatEvery == 0})
+		}
+		if j.isFollowUp || !slices.Contains(s.Faults, plan.Stall) {
+			continue
+		}
+		if next, isDue := nestings.follow(j.Plan, result); isDue {
+			next.MustStart = !first.IsUnstarted
+			pool.addFirst(job{Plan: next, isFollowUp: true})
 		}
 	}
 }
@@ -227,6 +241,10 @@ func (r *Report) add(j job, result *world.Result, plans *planner) {
 	}
 	r.Subtests.add(result.Subtests)
 	r.HasTraffic = r.HasTraffic || result.HasTraffic
+	r.HasBlockedWrite = r.HasBlockedWrite || result.HasBlockedWrite
+	for _, n := range result.Nestings {
+		r.Nested = slices.Compact(slices.Sorted(slices.Values(append(r.Nested, n.Lines))))
+	}
 	r.Lost += result.Lost
 	r.GaveUp += result.GaveUp
 	r.Lacks = slices.Compact(slices.Sorted(slices.Values(append(r.Lacks, result.Lacks...))))

@@ -95,12 +95,7 @@ func (s *shrinker) try(change func(*plan.Plan)) bool {
 	if s.work <= 0 || p.Equal(s.best) || !s.clock.allows() {
 		return false
 	}
-	result := s.test.Execute(p, world.Options{})
-	s.clock.observe(result)
-	s.work -= result.Work
-	if result.WasStuck {
-		s.work = 0
-	}
+	result := s.execute(p)
 	if result.Property != s.result.Property {
 		return false
 	}
@@ -108,25 +103,36 @@ func (s *shrinker) try(change func(*plan.Plan)) bool {
 	return true
 }
 
+func (s *shrinker) execute(p plan.Plan) *world.Result {
+	result := s.test.Execute(p, world.Options{})
+	s.clock.observe(result)
+	s.work -= result.Work
+	if result.WasStuck {
+		s.work = 0
+	}
+	return result
+}
+
 func (s *shrinker) removeNoise() {
-	s.try(func(p *plan.Plan) { p.Noise = plan.Noise{} })
-	s.try(func(p *plan.Plan) { p.Drift = 0 })
-	s.try(func(p *plan.Plan) { p.Skew = 0 })
-	s.try(func(p *plan.Plan) { p.Zeros = false })
-	s.try(func(p *plan.Plan) { p.LostNames = false })
-	s.try(func(p *plan.Plan) { p.Libraries = false })
-	s.try(func(p *plan.Plan) { p.Preempt = 0 })
-	s.try(func(p *plan.Plan) { p.Lag = 0 })
-	s.try(func(p *plan.Plan) { p.Jitter = 0 })
-	s.try(func(p *plan.Plan) { p.Splits = false })
-	s.try(func(p *plan.Plan) { p.Shuffle = false })
+	s.tryRemoval(func(p *plan.Plan) { p.Noise = plan.Noise{} })
+	s.tryRemoval(func(p *plan.Plan) { p.Drift = 0 })
+	s.tryRemoval(func(p *plan.Plan) { p.Skew = 0 })
+	s.tryRemoval(func(p *plan.Plan) { p.Zeros = false })
+	s.tryRemoval(func(p *plan.Plan) { p.LostNames = false })
+	s.tryRemoval(func(p *plan.Plan) { p.Buffers = 0 })
+	s.tryRemoval(func(p *plan.Plan) { p.Libraries = false })
+	s.tryRemoval(func(p *plan.Plan) { p.Preempt = 0 })
+	s.tryRemoval(func(p *plan.Plan) { p.Lag = 0 })
+	s.tryRemoval(func(p *plan.Plan) { p.Jitter = 0 })
+	s.tryRemoval(func(p *plan.Plan) { p.Splits = false })
+	s.tryRemoval(func(p *plan.Plan) { p.Shuffle = false })
 }
 
 // removeSteps goes from the last step to the first: a removal changes nothing before it.
 func (s *shrinker) removeSteps() {
 	for size := len(s.best.Steps); size > 0; size /= 2 {
 		for end := len(s.best.Steps); end > 0; end -= size {
-			s.try(func(p *plan.Plan) { p.Steps = slices.Delete(p.Steps, max(0, end-size), end) })
+			s.tryRemoval(func(p *plan.Plan) { p.Steps = slices.Delete(p.Steps, max(0, end-size), end) })
 		}
 	}
 }

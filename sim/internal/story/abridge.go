@@ -17,8 +17,8 @@ func abridge(events []Event, nodes int) []Event {
 			return slices.DeleteFunc(events, func(e Event) bool { return e.isTraffic() && e.relevance <= least })
 		}
 	}
-	// Unfinished actions can be unrelated to the violation, so they must not displace its causes.
-	isExtra := func(e Event) bool { return e.Kind == Log || e.Kind == Unfinished }
+	// Waits and repeated messages can be unrelated to the violation, so they must not displace its causes.
+	isExtra := func(e Event) bool { return e.Kind == Log || e.Kind == Unfinished || e.relevance == repeated }
 	for _, shorten := range []func([]Event) []Event{
 		without(routine),
 		without(nearby),

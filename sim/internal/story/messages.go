@@ -22,6 +22,7 @@ const (
 	nearby               // it comes before a note, or a fault holds it up
 	indirect             // it leads to a direct one, or an old connection outlasts the start of a new one
 	direct               // it is the last that the node of the violation has got
+	repeated             // a hang repeats it
 )
 
 // withRelevantTraffic removes the messages and the changes of connections that a story does not show. Each other event remembers its index.
@@ -35,6 +36,9 @@ func withRelevantTraffic(events []Event) []Event {
 			markCauses(events[:i], e.Node, e.At, nearby)
 		case e.Kind == Violation:
 			markCauses(events[:i], e.Node, e.At, direct, indirect, indirect, indirect)
+			if e.IsHang {
+				markRepeats(events[:i])
+			}
 		case e.Kind == Fault || e.Kind == Crash:
 			unseen[e.Node] = true
 		case e.Kind == Message && e.IsLost && (unseen[e.Node] || unseen[e.From]):

@@ -2,7 +2,7 @@
 //
 // An execution has thousands of messages and lines of logs. The story has all faults, actions and notes, and around them only
 // the messages that lead to a note or to the violation, the first that each fault holds up, the connections that begin or end
-// near them, and the last lines of the logs.
+// near them, those that a hang repeats, and the last lines of the logs.
 package story
 
 import (
@@ -27,6 +27,7 @@ type Event struct {
 	Stack []steps.Frame
 
 	Follows bool // it is a loss of a disk that follows from an earlier one
+	IsHang  bool // it is a Violation because something has not happened in time
 
 	Span    Span     // that it begins or ends
 	With    []int    // the other nodes on which the span begins
@@ -35,7 +36,7 @@ type Event struct {
 	Disturbs time.Duration  // of a Fault: for how long changes of its node's connections can be due to it
 	Change   network.Change // of a Connection, whose Text is a remark
 
-	// Of a message, whose receiver is Node.
+	// Of a message, whose receiver is Node, and whose Text is a remark.
 	From           int
 	Port, FromPort uint16
 	Sent           time.Duration
@@ -57,7 +58,7 @@ const (
 	Crash
 	Note
 	Wait       // what a goroutine does at a mutex
-	Unfinished // where an action waits at the violation
+	Unfinished // where an action or another goroutine waits at the violation
 	Violation
 	Message
 	Connection
@@ -110,9 +111,9 @@ func (e Event) what(width int) string {
 		if len(e.reading.body) > 0 {
 			text += ": " + preview(e.reading.body, width)
 		}
-		return text
+		return text + e.Text
 	}
-	return fmt.Sprintf("gets %s from %s", preview(e.Data, width), Name(e.From))
+	return fmt.Sprintf("gets %s from %s", preview(e.Data, width), Name(e.From)) + e.Text
 }
 
 func isOwn(f steps.Frame) bool { return source.IsUserCode("", f.File) }

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -38,6 +39,28 @@ node 2 | c�
 	}
 	if got != want {
 		t.Errorf("the story is\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestAHangShowsWhatIsRepeated(t *testing.T) {
+	message := func(from, to int, data string) Event {
+		return Event{Kind: Message, From: from, Node: to, Data: []byte(data)}
+	}
+	beat := message(1, 3, "heartbeat")
+	events := []Event{beat, message(2, 1, "POLL"), {Kind: Crash, Node: 1}}
+	for i := range 4 {
+		events = append(events, beat, beat, message(2, 1, "POLL"), message(1, 2, fmt.Sprint("ERR session ", i)))
+	}
+	for i := range events {
+		events[i].At = time.Duration(i) * time.Second
+	}
+	for _, isHang := range []bool{false, true} {
+		text := Text(Tell(append(events, Event{Kind: Violation, At: time.Minute, IsHang: isHang}), 3, 0))
+		for _, want := range []string{`"heartbeat" from node 1 (the last of 8 `, `"POLL"`, `"ERR session 3" from node 1 (the last of 4 `} {
+			if strings.Contains(text, want) != isHang {
+				t.Errorf("IsHang is %t, and %s is wrong in:\n%s", isHang, want, text)
+			}
+		}
 	}
 }
 

@@ -70,6 +70,7 @@ func (w *World) await(checks []check, since string, then func()) {
 		if unmet, ok := errors.AsType[*Unmet](last); ok {
 			property = unmet.Property
 		}
+		w.isHang = true
 		w.violate(0, property, fmt.Sprintf("%v after %s: %v", w.test.Recovery, since, last), stack)
 	})
 }

@@ -72,6 +72,7 @@ func (w *World) runLastCleanup() {
 	isLate := w.runUntil(func() bool { return hasReturned || last.isOfDeadProcess() })
 	if isLate && !w.hasFailed() {
 		reason := fmt.Sprint("a cleanup has not returned after ", w.test.Recovery)
+		w.isHang = true
 		w.violate(last.process.Machine, CleanupsReturn, reason, w.blockedAt(thread))
 	}
 }

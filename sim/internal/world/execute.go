@@ -54,6 +54,7 @@ type Result struct {
 	LacksMemory      bool   // that is the refusal
 	CallsC           bool   // the same
 	HasTraffic       bool   // a node has sent a packet to another
+	HasBlockedWrite  bool   // a write to a socket has found its buffers full
 	WasStuck         bool   // it has taken seconds to notice an endless loop
 
 	Lost    int     // nodes
@@ -70,6 +71,9 @@ type Result struct {
 
 	// Fired has the times at which faults have got to their points, by the times of their steps.
 	Fired map[time.Duration]time.Duration
+
+	Nestings []Nesting // in the order of their first writers
+	Stalled  string    // the Nesting.Lines of the last stall at a nested read lock
 
 	Lacks []string // the features of Linux that nodes have asked for in vain
 
@@ -110,13 +114,15 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	e.kernel = k
 	e.Faults = make([]int, len(plan.Faults()))
 	e.Fired = map[time.Duration]time.Duration{}
+	e.nested = map[kernel.MutexID][]Nesting{}
 	e.network = network.New(k, p.Jitter)
 	e.network.Splits = p.Splits
+	e.network.Buffers = p.Buffers
 	e.network.Legacy = k.Legacy
 	e.network.HasPrivate = t.Variables != nil // a test that is older than Isolate can rely on a single address
 	e.system = &linux.System{Kernel: k, Folder: t.Folders[0], Jitter: p.Jitter, Seed: p.Seed, Host: host{e}}
 	if o.Tells {
-		k.NamesHolders = true
+		k.ListsBlocked = true
 		e.network.Observe = e.tellMessage
 		e.network.ObserveChange = e.tellChange
 		e.replay.Out = o.Live
@@ -150,6 +156,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	r.Trace, r.Hash = k.Trace, kernel.Mix(k.Trace.Hash, kernel.Hash(r.Property))
 	r.Outputs, r.LacksMemory, r.Preempted = k.Outputs, k.LacksMemory, k.Preempted
 	r.CallsC, r.HasTraffic = k.CallsC, e.network.HasTraffic
+	r.HasBlockedWrite = e.system.HasBlockedWrite
 	r.Work, r.WasStuck = k.Work+startCost, k.WasStuck()
 	return &r
 }
@@ -231,6 +238,7 @@ func (w *World) begin() {
 	}
 	w.Points = make([]int, len(w.nodes))
 	w.skewClocks()
+	w.tellBuffers()
 	for _, n := range w.nodes[1:] {
 		w.tellDrift(n)
 		w.bootAfter(n, 0)
@@ -286,8 +294,9 @@ func (e *execution) violate(node int, property, reason string, stack bubble.Stac
 	}
 	e.endLines()
 	e.tellUnfinished()
+	e.tellBackground()
 	e.tellWaiters()
-	e.tell(story.Event{Kind: story.Violation, Node: node, Text: property + ": " + reason}, stack)
+	e.tell(story.Event{Kind: story.Violation, Node: node, Text: property + ": " + reason, IsHang: e.isHang}, stack)
 	e.Property, e.Reason = property, reason
 	e.kernel.Stop()
 }

@@ -34,7 +34,7 @@ func (w *World) schedule(s plan.Step) {
 			default:
 				w.fault(n, s, nil)
 			}
-			if s.Kind != plan.Action {
+			if s.Kind != plan.Action && !s.AtNested { // that is added to a finished plan, whose other steps must keep their nodes
 				w.previous = n.ID
 			}
 		}
@@ -113,7 +113,10 @@ type armedFault struct {
 }
 
 func (f *armedFault) counts(at kernel.Point) bool {
-	if f.AtLock {
+	switch {
+	case f.AtNested:
+		return false
+	case f.AtLock:
 		return at.Locks && !slices.Contains(f.locks, at.Line)
 	}
 	return at.ChangesDisk || !f.AtDisk

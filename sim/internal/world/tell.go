@@ -116,6 +116,12 @@ func (e *execution) tellDrift(n *Node) {
 	e.tell(story.Event{Kind: story.Fault, Node: n.ID, Text: fmt.Sprintf("has a clock that is %g%% %s", math.Abs(float64(drift))/1e4, how)}, nil)
 }
 
+func (e *execution) tellBuffers() {
+	if e.plan.Buffers > 0 {
+		e.tell(story.Event{Kind: story.Fault, Text: fmt.Sprintf("gives all sockets small buffers of %d bytes", e.plan.Buffers)}, nil)
+	}
+}
+
 func (e *execution) tellFault(n *Node, s plan.Step, peers []int, stack bubble.Stack) {
 	if !e.Tells {
 		return
@@ -147,6 +153,9 @@ func (e *execution) tellFault(n *Node, s plan.Step, peers []int, stack bubble.St
 		event.Text = fmt.Sprint("is paused for ", span)
 	case plan.Stall:
 		event.Text = fmt.Sprint("stalls one goroutine for ", span)
+		if s.AtNested {
+			event.Text = "stalls one goroutine between two read locks of a mutex until a writer waits, for at most " + span
+		}
 	case plan.Partition:
 		event.Text = fmt.Sprint("is cut off for ", span)
 		if len(peers) > 0 {

@@ -50,6 +50,7 @@ type Node struct {
 	isStopped bool            // by the test
 	changes   int             // of its disk
 	trust     *Trust          // or nil
+	nestings  nestingCount
 	activity
 
 	Group []*Node // the nodes of its sim.Servers, or nil
@@ -211,6 +212,9 @@ type execution struct {
 	armed    []armedFault
 	calm     time.Duration // no fault so far lasts longer
 	previous int           // the node of the last fault
+
+	nested map[kernel.MutexID][]Nesting // that have had no writer yet
+	isHang bool                         // the violation is that something has not happened in time
 
 	diskFaults []*diskFault
 	damaged    int // nodes

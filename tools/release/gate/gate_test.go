@@ -126,6 +126,7 @@ var aspects = []aspect{
 	keptAspect("workloads", "workloads", caulkCheck),
 	keptAspect("loopback", "loopback", caulkCheck),
 	keptAspect("fixtures", "fixtures", caulkCheck),
+	keptAspect("deadlocks", "deadlocks", caulkCheck),
 }
 
 func aspectNamed(name string) aspect {
