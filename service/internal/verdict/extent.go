@@ -2,11 +2,13 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/setup"
@@ -116,10 +118,19 @@ func sampleEnds(r *Verdict) remarks {
 	if !isSampled(r.Report) || s.Cut == 0 {
 		return nil
 	}
+	cut := printable.Grouped(int64(s.Cut)) + " of the random executions until only loops were left"
+	if r.hasAtEnd() {
+		cut += ", and the AtEnd properties were true"
+	}
 	return remarks{
 		{true, printable.Grouped(int64(s.Executions-s.Cut-s.GivenUp)) + " of the random executions to the end"},
-		{true, printable.Grouped(int64(s.Cut)) + " of the random executions until only loops were left, and the AtEnd properties were true"},
+		{true, cut},
 	}
+}
+
+// hasAtEnd reports whether the search has checked an AtEnd property.
+func (r *Verdict) hasAtEnd() bool {
+	return slices.ContainsFunc(r.Report.Properties, func(p explorer.PropertyReport) bool { return p.Kind == model.KindAtEnd.String() })
 }
 
 // fewSamples is the number of random executions below which a verdict warns. A bug that one in a hundred shows is then
@@ -136,7 +147,10 @@ func sampleWarnings(r *Verdict) []string {
 	if !isSampled(r.Report) {
 		return nil
 	}
-	givenUp := printable.Plural(int64(r.Samples.GivenUp), "random execution") + " did not reach the end, where AtEnd is checked"
+	givenUp := printable.Plural(int64(r.Samples.GivenUp), "random execution") + " did not reach the end"
+	if r.hasAtEnd() {
+		givenUp += ", where AtEnd is checked"
+	}
 	if r.Samples.Unmet != "" {
 		givenUp += fmt.Sprintf(", one with %q", printable.Line(r.Samples.Unmet))
 	}

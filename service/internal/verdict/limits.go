@@ -67,6 +67,10 @@ func unexplored(t *setup.Test, r *Verdict) remarks {
 	})
 	isConcurrent := len(t.Jobs) > 1 || r.Complete.Concurrent
 	sockets := t.Host.RealSockets()
+	longDelays := "delays above " + story.Duration(r.Complete.LongestDelay)
+	if r.hasAtEnd() {
+		longDelays += ", also before AtEnd"
+	}
 	return append(uncontrolled(t, r), remarks{
 		{t.Faults.Cancels == 0,
 			"callers that cancel (set Faults.Cancels)"},
@@ -75,7 +79,7 @@ func unexplored(t *setup.Test, r *Verdict) remarks {
 		{r.Complete.Clock != bounds.NoClock && t.Faults.Timeouts == 0 && isConcurrent,
 			"slow calls and late starts of jobs (set Faults.Timeouts)"},
 		{r.Complete.LongestDelay < t.Assume.Settle,
-			fmt.Sprintf("delays above %s, also before AtEnd, because a ticker fires too often (let it tick every 10 s, or less often)", story.Duration(r.Complete.LongestDelay))},
+			longDelays + ", because a ticker fires too often (let it tick every 10 s, or less often)"},
 		{r.Complete.Clock == bounds.NoClock && t.Host.TicksPerHour > 0,
 			"most delays above a minute, because a ticker makes them slow to simulate (set Test.ReadsClock)"},
 		{r.met()&rules.MutexStoppedClock != 0 || r.Complete.StallFailed,

@@ -6,8 +6,10 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/sample"
@@ -29,6 +31,20 @@ func TestAWeakSampleSaysSo(t *testing.T) {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in\n%s", want, text)
 		}
+	}
+}
+
+func TestOnlyATestWithAtEndReadsOfIt(t *testing.T) {
+	v := sampled(t, 10)
+	v.Samples.Cut = 6
+	v.Samples.GivenUp = 3
+	v.Complete.LongestDelay = time.Minute
+	if text := strings.Join(v.Notes(), "\n"); strings.Contains(text, "AtEnd") {
+		t.Errorf("without the property, the notes are\n%s", text)
+	}
+	v.Report.Properties = append(v.Report.Properties, explorer.PropertyReport{Kind: model.KindAtEnd.String(), Tested: 1})
+	if text := strings.Join(v.Notes(), "\n"); strings.Count(text, "AtEnd") != 3 {
+		t.Errorf("with the property, the notes are\n%s", text)
 	}
 }
 
