@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -46,7 +47,7 @@ func (c *coverage) add(o *process.Operation, stack bubble.Stack) {
 	}
 }
 
-// callSite is a line of the service that calls a method of a fake.
+// callSite is a line of the service that calls a method of a fake, or the outermost line of a library that does so by itself.
 type callSite struct {
 	steps.Frame
 	method string
@@ -57,25 +58,51 @@ func (c *coverage) lines(adapters source.Adapters) (lines []string) {
 	if c == nil {
 		return nil
 	}
-	var sites []callSite
-	width := 0
+	var own, ofLibraries []callSite
 	for _, call := range c.calls {
+		method := c.host.Fakes[call.Fake].Name + "." + strings.Join(strings.Fields(call.Method), " ")
+		method = printable.Line(printable.Shorten(method, 80))
 		if frames := adapters.Site(call.stack); len(frames) > 0 {
-			method := c.host.Fakes[call.Fake].Name + "." + strings.Join(strings.Fields(call.Method), " ")
-			sites = append(sites, callSite{frames[0], printable.Line(printable.Shorten(method, 80))})
-			width = max(width, utf8.RuneCountInString(frames[0].String()))
+			own = append(own, callSite{frames[0], method})
+		} else if frame, ok := libraryFrame(call.stack); ok {
+			library, _, _ := strings.Cut(frame.Function, ".")
+			ofLibraries = append(ofLibraries, callSite{frame, method + " (in package " + library + ")"})
 		}
 	}
-	slices.SortFunc(sites, func(a, b callSite) int {
-		return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line, cmp.Compare(a.method, b.method))
-	})
-	for _, s := range fold(slices.Compact(sites)) {
+	sites := slices.Concat(fold(sortSites(own)), fold(sortSites(ofLibraries)))
+	width := 0
+	for _, s := range sites {
+		width = max(width, utf8.RuneCountInString(s.Frame.String()))
+	}
+	for _, s := range sites {
 		lines = append(lines, fmt.Sprintf("  %-*s  %s", width, s.Frame, s.method))
 	}
 	if len(lines) > 0 {
 		lines = slices.Insert(slices.Compact(lines), 0, "calls reached:")
 	}
 	return append(lines, verdict.UncalledWarnings(c.uncalled())...)
+}
+
+// libraryFrame returns the outermost frame of a stack that belongs neither to caulk nor to the standard library. That tells
+// the loops of a library apart, whereas the inner frames are those of its client.
+func libraryFrame(stack bubble.Stack) (outermost steps.Frame, ok bool) {
+	frames := runtime.CallersFrames(stack)
+	for more := len(stack) > 0; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		if !source.IsStandard(f.File) && !source.IsCaulk(f.Function, f.File) && !strings.HasPrefix(f.File, "<") {
+			outermost, ok = source.Frame(f.Function, f.File, f.Line), true
+		}
+	}
+	return outermost, ok
+}
+
+// sortSites sorts call sites, and removes duplicates.
+func sortSites(sites []callSite) []callSite {
+	slices.SortFunc(sites, func(a, b callSite) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line, cmp.Compare(a.method, b.method))
+	})
+	return slices.Compact(sites)
 }
 
 // uncalled returns the names of the fakes without a call. c can be nil.

@@ -2,10 +2,17 @@ package service
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
+	"golang.org/x/sync/errgroup"
+
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/process"
 )
 
 func TestStatementsWithValuesAreFolded(t *testing.T) {
@@ -18,5 +25,22 @@ func TestStatementsWithValuesAreFolded(t *testing.T) {
 	want := append([]callSite{{here, "db.INSERT 0, and 5 like it"}}, others...)
 	if got := fold(append(sites, others...)); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestCallsOfLibrariesAreListed(t *testing.T) {
+	var g errgroup.Group
+	var inLibrary bubble.Stack
+	g.Go(func() error {
+		inLibrary = bubble.CurrentStack()[1:]
+		return nil
+	})
+	g.Wait()
+	c := watchCalls(&process.Host{Service: process.Service{Fakes: []*fake.Fake{{Name: "db"}}}})
+	c.add(&process.Operation{Method: "Claim"}, inLibrary)
+	c.add(&process.Operation{Method: "Put"}, bubble.CurrentStack())
+	want := `^calls reached:\n  coverage_test.go:\d+ +db.Put\n  errgroup.go:\d+ +db.Claim \(in package errgroup\)$`
+	if got := strings.Join(c.lines(nil), "\n"); !regexp.MustCompile(want).MatchString(got) {
+		t.Errorf("got\n%s", got)
 	}
 }
