@@ -142,6 +142,7 @@ func (p *Process) operation(r *fake.Request) *Operation {
 		return known
 	}
 	o := &Operation{Key: string(key), Fake: index, Method: r.Method, Traits: r.Traits, Session: r.Session, Line: bubble.Line()}
+	o.StackHash = stackHash()
 	p.unlocked(func() {
 		o.Text = printable.Line(r.String())
 		o.Failures = r.Failures()
@@ -159,6 +160,15 @@ func (p *Process) operation(r *fake.Request) *Operation {
 	o = cmp.Or(p.catalog.operations[o.Key], o)
 	p.catalog.operations[o.Key] = o
 	return o
+}
+
+// stackHash returns a hash of the stack of the calling goroutine.
+func stackHash() (hash uint64) {
+	const prime = 1099511628211 // of FNV
+	for _, pc := range bubble.CurrentStack() {
+		hash = (hash ^ uint64(pc)) * prime
+	}
+	return hash
 }
 
 // collectCalls adds the new calls to the status. Goroutines can make them in any order, so it sorts

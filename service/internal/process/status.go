@@ -87,7 +87,8 @@ type Operation struct {
 	Request *fake.Request // only if it is Detached
 	Session string        // see fake.Request
 
-	Failures []int // see fake.Request.Failures
+	Failures  []int  // see fake.Request.Failures
+	StackHash uint64 // of its first call; it differs between programs, so only equality counts
 }
 
 // IsRemote reports whether the function of the operation runs outside of all processes.

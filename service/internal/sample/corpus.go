@@ -34,6 +34,7 @@ type corpus struct {
 	loops      loopCosts
 	races      races
 	targets    targets
+	writes     backgroundWrites
 	tickCredit history.Work // see makeNext
 	hasLibrary bool         // see notice
 }
@@ -44,6 +45,7 @@ func newCorpus() *corpus {
 		waiters: map[*process.Operation]bool{},
 		loops:   loopCosts{work: map[site]history.Work{}},
 		races:   races{seen: map[pair]int{}},
+		writes:  backgroundWrites{seen: map[writeKey]bool{}},
 	}
 }
 
@@ -57,6 +59,7 @@ func (c *corpus) visit(x *execution) {
 	e := x.Execution
 	s := e.Last()
 	c.notice(s)
+	c.writes.visit(e)
 	if !e.CanGoOn() || s.Pause.Polling || s.Pause.Over || s.Chooser() >= 0 {
 		return
 	}

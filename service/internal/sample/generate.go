@@ -45,7 +45,8 @@ type execution struct {
 	priorities    []float64 // of the actors
 	list          []rules.Move
 
-	hasTarget bool
+	hasTarget      bool
+	awaitsRecovery bool // see writes.go
 
 	// See late.go.
 	withholds bool
@@ -93,13 +94,15 @@ const (
 	anywhere origin = iota // at the start, or at a point of the corpus
 	atTarget
 	atRace
+	atWrite
 	origins
 )
 
 // nextOrigin returns the origin that is furthest behind its share of the work. The shares are equal, because nobody knows which will
 // find the bug. They are shares of the work, because a new fault costs ten times as much as a new order.
 func (g *generator) nextOrigin() origin {
-	isPossible := [origins]bool{anywhere: true, atTarget: g.corpus.targets.size > 0, atRace: len(g.corpus.races.open) > 0}
+	c := g.corpus
+	isPossible := [origins]bool{anywhere: true, atTarget: c.targets.size > 0, atRace: len(c.races.open) > 0, atWrite: len(c.writes.open) > 0}
 	next := anywhere
 	for o := range origins {
 		if isPossible[o] && g.spent[o] < g.spent[next] {
@@ -111,8 +114,11 @@ func (g *generator) nextOrigin() origin {
 
 // charge counts the work of an execution. Once each target has had each kind of fault, targets get a third of their share.
 // Before, they get five times their share beside a library's worker, which leaves time for only a few dozen executions (TestRiverWorker).
+// Writes get three times their share, because each of their executions is long (TestWorkerRecovers).
 func (g *generator) charge(o origin, w history.Work) {
 	switch {
+	case o == atWrite:
+		w /= 3
 	case o != atTarget:
 	case !g.corpus.targets.isFresh():
 		w *= 3
@@ -169,6 +175,11 @@ func (g *generator) start(from origin, rng *rand.Rand) *execution {
 		race := c.races.take()
 		x := g.newExecution(race.Fork(), rng)
 		x.runRace(race.late)
+		return x
+	case atWrite:
+		e, fault := c.writes.take()
+		x := g.newExecution(e, rng)
+		x.runWrite(fault)
 		return x
 	}
 	e := g.monitor.Start()

@@ -60,7 +60,7 @@ func (x *execution) withhold(s *rules.State) (isReleased bool) {
 	case hasJustWritten(x.Execution):
 		x.recordRaces(s)
 		isReleased = x.rng.Float64() < x.release
-	case slices.ContainsFunc(x.list, isWait) && hasWritten(x.Execution):
+	case !x.awaitsRecovery && slices.ContainsFunc(x.list, isWait) && hasWritten(x.Execution):
 		isReleased = x.rng.IntN(2) == 0
 	}
 	x.list = slices.DeleteFunc(x.list, func(m rules.Move) bool { return isLate(m) != isReleased })

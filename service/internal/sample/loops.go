@@ -82,18 +82,22 @@ func (x *execution) makeNext() bool {
 type loopCosts struct {
 	work      map[site]history.Work
 	costliest site
+	total     history.Work
 }
 
 func (c *loopCosts) add(call site, w history.Work) {
 	c.work[call] += w
+	c.total += w
 	if c.work[call] > c.work[c.costliest] {
 		c.costliest = call
 	}
 }
 
 // describe returns what the costliest loop does, as in "calls SELECT (poll.go:12)", or "" if there is none.
+// A library has many loops. Unless one takes most of the work, slowing it down would only put the next in its place.
 func (c *loopCosts) describe() string {
-	if c.costliest == (site{}) {
+	isOneOfMany := c.costliest.line == "" && 2*c.work[c.costliest] < c.total
+	if c.costliest == (site{}) || isOneOfMany {
 		return ""
 	}
 	return fmt.Sprintf("calls %.40s%s", strings.Join(strings.Fields(c.costliest.method), " "), c.costliest.line)
@@ -195,8 +199,13 @@ func (x *execution) pollUntil(limit history.Work, accepts func(*execution) bool)
 	return x.goOn(func() bool { return x.hasOnlyLoops() && (x.work()-began > limit || accepts(x)) })
 }
 
+func never(*execution) bool { return false }
+
 // execute makes the moves of an execution, with or without its tail.
 func (t *tails) execute(x *execution, began history.Work) Ending {
+	if x.awaitsRecovery {
+		return t.awaitRecovery(x)
+	}
 	isPolling := x.goOn(x.hasOnlyLoops)
 	if !isPolling {
 		return x.ending()
@@ -230,7 +239,7 @@ func (t *tails) executeTail(x *execution) Ending {
 	limit := shortestTail << bits.TrailingZeros(t.count)
 	x.allowance = x.loopWork + limit
 	x.isLong = true
-	isPolling := x.pollUntil(limit, func(*execution) bool { return false })
+	isPolling := x.pollUntil(limit, never)
 	if !isPolling {
 		return x.ending()
 	}

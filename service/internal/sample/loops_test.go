@@ -91,3 +91,16 @@ func TestCostlyTails(t *testing.T) {
 		})
 	}
 }
+
+func TestOneOfManyLoopsOfALibraryIsNotBlamed(t *testing.T) {
+	c := newCorpus().loops
+	c.add(site{method: "Fetch"}, 4)
+	c.add(site{method: "Elect"}, 3)
+	if got := c.describe(); got != "calls Fetch" {
+		t.Errorf("with most of the work: %q", got)
+	}
+	c.add(site{method: "Clean"}, 3)
+	if got := c.describe(); got != "" {
+		t.Errorf("with less than half of the work: %q", got)
+	}
+}

@@ -30,7 +30,7 @@ type Stats struct {
 
 	Cut, GivenUp int    // see Ending
 	Unmet        string // a property of the end that did not hold where an execution was given up; can be empty
-	Loop         string // what the loop does that has taken most work; empty if there is no loop
+	Loop         string // what the loop does that has taken most work; can be empty
 }
 
 // Started returns the number of all executions.
@@ -100,6 +100,7 @@ func (s *Sampler) prepare(m *judge.Monitor) {
 	if s.generator == nil || s.generator.monitor != m {
 		_, delays := env.UpTo(m.Rules.Assume.Settle)
 		s.generator = newGenerator(m, delays, tails{test: env.Test.Test, canEnd: env.CanAfford(time.Hour)})
+		s.generator.corpus.writes.isOff = env.InLibraries // the first search has tried them, and one would take most of this work
 		s.generator.isOutdated = func() bool { return !m.Rules.Table.Retains() && env.ShouldRetain() }
 	}
 	s.generator.slowShare = slowShare
