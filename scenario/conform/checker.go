@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/direct"
 	"github.com/caulk-go/caulk/internal/call"
@@ -19,14 +21,16 @@ import (
 
 // A check goes through these files. walks.go draws runs of the model, and sequence.go takes an
 // agent's part of each, whose right results are in table.go. compare.go gives it to a node. After a
-// difference, explain.go shortens its run with runs.go. test.go reports the end.
+// difference, explain.go shortens its run with runs.go, and timing.go tests whether time is the
+// cause. longer.go adds runs with idle events. test.go reports the end.
 
 // checker has all that a check needs.
 type checker struct {
 	*comparer
 	agents   []model.ID // that are tested
 	effort   float64
-	progress func() // is called after each walk
+	progress func()    // is called after each walk
+	stopAt   time.Time // before the test's timeout; it can be zero
 }
 
 // newChecker returns an error if a test cannot be checked.
@@ -53,8 +57,25 @@ func newChecker(t test) (*checker, error) {
 		replayer: replayer{stepper.With(caller, t.sys, call.DefaultLimit), caller},
 		bubbles:  bubbles{t: t.T, limit: call.DefaultLimit},
 		command:  func(s sequence) string { return t.Command(wordOf(s).String()) },
+
+		canReadTimers: bubble.CanReadTimers(t.T),
 	}
+	c.heedTimeout(t.T)
 	return c, showLabels()
+}
+
+// heedTimeout makes the check stop in time for its report. An event gets half of the margin to end.
+func (c *checker) heedTimeout(t *testing.T) {
+	deadline, hasDeadline := t.Deadline()
+	if !hasDeadline {
+		return
+	}
+	left := time.Until(deadline)
+	margin := max(left/10, min(left/4, time.Second))
+	c.stopAt = deadline.Add(-margin)
+	c.bubbles.deadline = deadline.Add(-margin / 2)
+	timer := time.AfterFunc(left-margin, func() { c.isLate.Store(true) })
+	t.Cleanup(func() { timer.Stop() })
 }
 
 func refusal(sys *model.System) error {

@@ -2,15 +2,18 @@ package conform
 
 import (
 	"errors"
+	"fmt"
 	"reflect"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
@@ -25,20 +28,38 @@ type comparer struct {
 	command  func(sequence) string
 	announce func(i int, s step) // before an event; it can be nil
 
-	canInterrupt bool // the last node was an Interrupter
-	coverage     coverage
+	canReadTimers bool
+	canInterrupt  bool                  // the last node was an Interrupter
+	clock         atomic.Pointer[clock] // of the last node, which can still run if it hangs
+	isLate        atomic.Bool           // the test's timeout is near
+	coverage      coverage
 }
+
+// canRun reports whether there can be another node.
+func (c *comparer) canRun() bool { return !c.bubbles.isSpent && !c.isLate.Load() }
 
 // difference is a sequence whose last step has no right result on a node.
 type difference struct {
 	sequence
-	err  error  // of a node without a result
-	diff string // otherwise, how that differs
+	err      error  // of a node without a result
+	diff     string // otherwise, how that differs
+	evidence string // see bubbles.evidence
+
+	clock         clock
+	hasTimersLeft bool // after the node's Cleanup
 }
 
-// isFinal reports whether no other node can run.
-func (d *difference) isFinal() bool {
-	return errors.Is(d.err, errHangs) || errors.Is(d.err, errEndsTest) || errors.Is(d.err, errNoCleanup)
+// isLike reports whether another difference, which can be nil, is the same kind of failure.
+func (d *difference) isLike(other *difference) bool {
+	if other == nil {
+		return false
+	}
+	own, isPanic := d.err.(panicError)
+	others, isOtherPanic := other.err.(panicError)
+	if isPanic && isOtherPanic {
+		return printable.FirstLine(own.stack) == printable.FirstLine(others.stack)
+	}
+	return d.err == other.err
 }
 
 // compare gives a sequence to a new node. It returns the number of steps in which the node has
@@ -47,7 +68,7 @@ func (c *comparer) compare(s sequence) (followed int, d *difference) {
 	all := candidates{present: []candidate{{state: s.steps[0].from}}}
 	earlierErr := c.err
 	followed, d = c.runNode(s, &all)
-	if d != nil && d.isFinal() {
+	if d != nil && isFinal(d.err) {
 		return followed, d
 	}
 	last := int(c.bubbles.event.Load())
@@ -55,6 +76,7 @@ func (c *comparer) compare(s sequence) (followed int, d *difference) {
 	if hasFailed && c.replayer.mayHaveLeftBoundary(s.upTo(last), all) {
 		c.coverage.unjudged++
 		c.err = earlierErr
+		c.bubbles.isSpent = false // the boundary explains the failure, and not an earlier deadlock
 		return last, nil
 	}
 	return followed, d
@@ -64,27 +86,40 @@ func (c *comparer) compare(s sequence) (followed int, d *difference) {
 func (c *comparer) runNode(s sequence, all *candidates) (followed int, d *difference) {
 	var count int // a node that hangs can still write these two
 	var diff string
+	var hasTimersLeft bool
+	c.clock.Store(&clock{})
 	err := c.bubbles.run(c.command(s), func(t *testing.T) {
+		t.Cleanup(func() { hasTimersLeft = len(new(clock).after(0, false, c.canReadTimers).due) > 0 })
 		node := c.subject.create(t, s.agent)
 		c.canInterrupt = node.interrupt != nil
 		count, diff = c.follow(t, node, s, all)
 	})
-	if err == errNoCleanup && diff != "" { // the same mistake can have blocked a goroutine
+	isOfCleanup := err == errNoCleanup || err == errSkips
+	if isOfCleanup && diff != "" { // the same mistake can have blocked a goroutine
 		err = nil
 	}
 	switch {
 	case err != nil:
-		return 0, &difference{sequence: s.upTo(int(c.bubbles.event.Load())), err: err}
+		d = &difference{sequence: s.upTo(int(c.bubbles.event.Load())), err: err}
+		d.hasTimersLeft = err == errNoCleanup && hasTimersLeft
 	case diff != "":
-		return count, &difference{sequence: s.upTo(count), diff: diff}
+		followed = count
+		d = &difference{sequence: s.upTo(count), diff: diff}
+	default:
+		return count, nil
 	}
-	return count, nil
+	d.clock = *c.clock.Load()
+	d.evidence = c.bubbles.evidence(err)
+	return followed, d
 }
 
 // follow gives the events to a node, and updates the candidates after each that it has followed.
 func (c *comparer) follow(t *testing.T, node adapter, s sequence, all *candidates) (followed int, diff string) {
 	c.coverage.nodes++
 	for i, next := range s.steps {
+		if s.endsAtStrayTimer && c.clock.Load().strayIn > 0 {
+			return i, ""
+		}
 		c.bubbles.event.Store(int64(i))
 		right, isPossible := c.resultsFrom(all.present, next)
 		if !isPossible {
@@ -97,9 +132,13 @@ func (c *comparer) follow(t *testing.T, node adapter, s sequence, all *candidate
 		if !isMade {
 			return i, ""
 		}
-		matching, diff := c.match(node, sent, right)
+		matching, diff := c.match(node, sent, right, next.isTorn)
 		if diff != "" || t.Failed() {
 			return i, diff
+		}
+		if next.hasTimers { // an experiment, whose results are not those of the run
+			c.advance(all, next, matching)
+			continue
 		}
 		c.coverage.add(next, matching, len(sent))
 		if next.taken != nil && !slices.Contains(matching, next.taken) {
@@ -107,7 +146,7 @@ func (c *comparer) follow(t *testing.T, node adapter, s sequence, all *candidate
 		}
 		for _, r := range matching {
 			if next.taken == nil { // the node can make more writes than its agent
-				r.writes, r.isDeclined = next.writes, false
+				r.writes, r.isAvoided = next.writes, false
 			}
 		}
 		c.advance(all, next, matching)
@@ -115,8 +154,16 @@ func (c *comparer) follow(t *testing.T, node adapter, s sequence, all *candidate
 	return len(s.steps), ""
 }
 
-// give returns false if the node cannot crash where the step demands it.
+// give returns false if the adapter declines the event, if the node cannot crash where the step
+// demands it, or if there is no time left.
 func (c *comparer) give(node adapter, s step) (sent []message, isMade bool) {
+	if c.isLate.Load() {
+		return nil, false
+	}
+	defer func() { // the adapter can also panic because a timer has fired
+		c.clock.Store(c.clock.Load().after(int(c.bubbles.event.Load()), c.isTimer(s.event), c.canReadTimers))
+	}()
+	defer c.noteDecline(s)
 	c.coverage.events++
 	m := s.Move
 	m.Body = c.cloner.Exact(m.Body)
@@ -138,15 +185,27 @@ func (c *comparer) give(node adapter, s step) (sent []message, isMade bool) {
 	return nil, false
 }
 
+// noteDecline recovers from the panic of Decline. It must be deferred.
+func (c *comparer) noteDecline(s step) {
+	switch p := recover().(type) {
+	case nil:
+	case declineError:
+		c.coverage.addDeclined(s, p.reason)
+	default:
+		panic(p)
+	}
+}
+
 // match returns the results that agree with a node, or else how it differs from the nearest.
-func (c *comparer) match(node adapter, sent []message, right []*result) (matching []*result, diff string) {
+func (c *comparer) match(node adapter, sent []message, right []*result, isTorn bool) (matching []*result, diff string) {
 	sent, envelopes, err := c.inOrder(sent)
 	if err != nil {
 		return nil, err.Error() + "\n"
 	}
 	got := c.read(node, right)
 	for _, r := range right {
-		if slices.Equal(envelopes, r.envelopes) && c.isState(c.completed(got, r.to.value), r.to) {
+		hasMessages := slices.Equal(envelopes, r.envelopes) || isTorn && c.endsBetweenSends(sent, r, right)
+		if hasMessages && c.isState(c.completed(got, r.to.value), r.to) {
 			matching = append(matching, r)
 		}
 	}
@@ -164,6 +223,29 @@ func (c *comparer) match(node adapter, sent []message, right []*result) (matchin
 	return nil, diff
 }
 
+// endsBetweenSends reports whether a node that has crashed has sent a part of a result's messages.
+// Those of its restart, which another result with that state has alone, must all be there.
+func (t *table) endsBetweenSends(sent []message, whole *result, all []*result) bool {
+	return slices.ContainsFunc(all, func(silent *result) bool {
+		if silent == whole || silent.to != whole.to || !t.isPart(silent.sent, sent) || !t.isPart(sent, whole.sent) {
+			return false
+		}
+		if !t.sys.Network.Ordered() {
+			return true
+		}
+		var expected []message // a crash cuts off the end of what each receiver gets from the step
+		for _, id := range t.sys.Population() {
+			ofRestart := sentTo(id, silent.sent)
+			expected = slices.Concat(expected, sentTo(id, whole.sent)[:len(sentTo(id, sent))-len(ofRestart)], ofRestart)
+		}
+		return slices.Equal(t.envelopesOf(sent), t.envelopesOf(expected))
+	})
+}
+
+func sentTo(id model.ID, sent []message) []message {
+	return slices.DeleteFunc(slices.Clone(sent), func(m message) bool { return m.To != id })
+}
+
 // isState compares by the encoding, as a search does, so no method Equal can hide a difference.
 func (c *comparer) isState(value any, s *state) bool {
 	return c.codecs.States[s.agent-1].IsEncoding(s.encoding, value)
@@ -178,9 +260,18 @@ var asPlainValues = cmp.Options{
 func (c *comparer) diffTo(r *result, sent []message, envelopes []call.Envelope, state any) (text string) {
 	if !slices.Equal(envelopes, r.envelopes) {
 		text += "the messages (-model +node):\n" + diffOf(r.sent, sent)
+		text += c.linesOf("missing", c.without(r.sent, sent)) + c.linesOf("extra", c.without(sent, r.sent))
 	}
 	if !c.isState(state, r.to) {
 		text += "the state (-model +node):\n" + diffOf(r.to.value, state)
+	}
+	return text
+}
+
+// linesOf shows messages with all their values, which go-cmp cuts short.
+func (c *comparer) linesOf(title string, sent []message) (text string) {
+	for _, m := range sent {
+		text += printable.Line(fmt.Sprintf("%s: %s to %s", title, canonical.Format(m.Body), c.sys.NameOf(m.To))) + "\n"
 	}
 	return text
 }

@@ -32,12 +32,28 @@ type Node[S, M any] interface {
 	//
 	// Where the model has alternatives, any of them is right. Choice, and the Action of a power
 	// failure, say which one the run takes. If the node takes another, the sequence ends.
+	//
+	// If the adapter cannot give the event, it calls [Decline].
 	Do(move model.Move) []model.Message[M]
 
 	// Read assigns those fields of a state that it can read from the node, also if they are zero.
 	// It must not rely on what the state contains. A field that it leaves alone is not compared.
 	// The parts of a nested struct or array count as fields; a slice, map or pointer is one field.
 	Read(state *S)
+}
+
+// Decline ends the present sequence without a failure, because the adapter cannot give its event:
+// for example, it cannot fire the younger of two real timers first. A pass counts such events, and
+// shows the reason.
+//
+// Call it in Do or Interrupt, in their own goroutine. It does not return: deferred calls run, and
+// then the node's Cleanup.
+func Decline(reason string) { panic(declineError{reason}) }
+
+type declineError struct{ reason string }
+
+func (declineError) Error() string {
+	return "conform.Decline must be called in the goroutine of Do or Interrupt"
 }
 
 // Interrupter is a Node that can also crash between two writes to its disk.
@@ -49,7 +65,8 @@ type Interrupter[M any] interface {
 	//
 	// The node must restart as its agent does from the disk before the step, after the step, or
 	// after one of the agent's Writes. Only after the step may it have sent the step's messages,
-	// and then all or none. Further events follow only a crash that leaves one of these Writes.
+	// or some of them: on an ordered network, the first ones to each receiver. Further events follow
+	// only a crash that leaves one of these Writes.
 	Interrupt(move model.Move, writes int) (sent []model.Message[M], hasCrashed bool)
 }
 
@@ -74,6 +91,10 @@ type Options struct {
 // concurrently. Stop the node's goroutines in a Cleanup of that t. An event may take 10 s of real
 // time. Check adds tracebacklabels=1 to GODEBUG, so that a panic in any goroutine of the node
 // prints the command for its sequence.
+//
+// Only the log of a failing node is shown. If a node skips its t, Check skips the test. It stops
+// before the timeout of go test. Between two nodes, it empties every sync.Pool, for which it sets
+// GOMAXPROCS to 1 for a moment. Tests whose nodes share a pool of timers must not be parallel.
 func Check[S, M any](t *testing.T, sys model.System, create func(t *testing.T, id model.ID) Node[S, M], o Options) {
 	t.Helper()
 	test{testcall.Next(t), &sys, subjectOf(create), o}.check()

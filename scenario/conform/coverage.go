@@ -25,6 +25,30 @@ type coverage struct {
 	ofOthers      map[string]bool // the kinds of messages that other agents have received in walks
 	isCut         bool            // a walk that did not go in circles has met the limit of its length
 	isGrowing     bool            // the last walks still had new transitions
+	isStopped     bool            // by the test's timeout, before the longer runs
+	longer        int             // sequences of longer runs
+	mistimed      int             // those of them that have ended for a reason that time can explain
+
+	declined int               // events
+	reasons  map[string]string // the first for each kind of these
+}
+
+func (c *coverage) addDeclined(s step, reason string) {
+	s.declines++
+	c.declined++
+	if c.reasons == nil {
+		c.reasons = map[string]string{}
+	}
+	kind := kindOf(s.event)
+	c.reasons[kind] = cmp.Or(c.reasons[kind], reason)
+}
+
+func (c *coverage) declinedLine() string {
+	var kinds []string
+	for _, kind := range slices.Sorted(maps.Keys(c.reasons)) {
+		kinds = append(kinds, fmt.Sprintf("%s (%s)", kind, c.reasons[kind]))
+	}
+	return printable.Line("the adapter declined " + printable.Plural(int64(c.declined), "event") + ": " + strings.Join(kinds, ", "))
 }
 
 func (c *coverage) add(s step, matching []*result, sent int) {
@@ -46,15 +70,20 @@ func (c *coverage) add(s step, matching []*result, sent int) {
 func (c *checker) verdict() ([]string, error) {
 	unset := c.fieldNames(func(f *field) bool { return !f.wasSet })
 	added := c.fieldNames(func(f *field) bool { return f.isAddedTo })
+	count := func(n int, noun string) string { return printable.Plural(int64(n), noun) }
 	switch {
+	case c.coverage.isStopped:
+		return nil, fmt.Errorf("stopped before the test's timeout: no difference in %s so far; lower the effort, or allow more time with -timeout",
+			count(len(c.coverage.compared), "local transition"))
 	case added != nil:
 		return nil, fmt.Errorf("the method Read only adds to %s, so an empty value is never compared: assign the whole field", added[0])
+	case c.coverage.compared == nil && c.coverage.declined > 0:
+		return nil, errors.New("nothing was compared, because " + c.coverage.declinedLine())
 	case c.coverage.compared == nil:
 		return nil, errors.New("nothing was compared, because no run has an event for these agents: give the system a start, an input or a timer")
 	case c.coverage.messages == 0 && len(unset) == len(c.fields):
 		return nil, errors.New("nothing was compared, because the agents send no message, and Read sets no field: let it set some")
 	}
-	count := func(n int, noun string) string { return printable.Plural(int64(n), noun) }
 	lines := []string{fmt.Sprintf("no difference in %s of %s (%s in %s), which is no proof", count(len(c.coverage.compared), "local transition"),
 		count(len(c.sys.Agents)-len(c.otherAgents()), "agent"), count(c.coverage.events, "event"), count(c.coverage.nodes, "sequence"))}
 	add := func(title string, items []string) {
@@ -73,8 +102,28 @@ func (c *checker) verdict() ([]string, error) {
 	add("agents not tested", c.otherAgents())
 	add("only they received", slices.DeleteFunc(slices.Sorted(maps.Keys(c.coverage.ofOthers)), func(kind string) bool { return tried[kind] }))
 	add("no adapter can check", c.limits())
+	return append(lines, c.gapsOfRuns()...), nil
+}
+
+// gapsOfRuns returns the lines about what the runs have left out, and where they have ended.
+func (c *checker) gapsOfRuns() []string {
+	sequences := func(n int) string { return printable.Plural(int64(n), "sequence") }
+	lines := []string{"time stood still between events, so a timer that the model lacks may never have fired"}
+	if c.coverage.declined > 0 {
+		lines = append(lines, c.coverage.declinedLine())
+	}
+	if c.coverage.mistimed > 0 {
+		lines = append(lines, fmt.Sprintf("not judged: %d of %s in longer runs ended where a timer may have fired during another event, or the node needed more time",
+			c.coverage.mistimed, sequences(c.coverage.longer)))
+	}
+	switch {
+	case c.isLate.Load():
+		lines = append(lines, "the longer runs were stopped before the test's timeout: allow more time with -timeout")
+	case c.bubbles.isSpent || c.bubbles.hasDeadlocked:
+		lines = append(lines, "the longer runs were stopped early, because a node left goroutines behind")
+	}
 	if c.coverage.diverged > 0 {
-		lines = append(lines, count(c.coverage.diverged, "sequence")+" ended early, where the node has, or may have, taken another right alternative than the run")
+		lines = append(lines, sequences(c.coverage.diverged)+" ended early, where the node has, or may have, taken another right alternative than the run")
 	}
 	if c.coverage.unjudged > 0 {
 		lines = append(lines, c.coverage.unjudgedLine())
@@ -85,7 +134,7 @@ func (c *checker) verdict() ([]string, error) {
 	if c.coverage.isGrowing {
 		lines = append(lines, "the last runs still had new transitions: for more, raise Options.Effort")
 	}
-	return lines, nil
+	return lines
 }
 
 const tornKind = "a crash between writes"
@@ -125,7 +174,9 @@ func (c *checker) untried(tried map[string]bool) (kinds []string) {
 		add(agent.Persists() && c.canInterrupt, tornKind)
 		add(agent.Persists() && !c.canInterrupt, tornKind+" (the adapter is no Interrupter)")
 		add(tried[tornKind], "an event after "+tornKind+" (unless it leaves one of the agent's Writes)")
-		add(agent.Buffers(), of(model.PowerFailure))
+	}
+	if power := of(model.PowerFailure); !tried[power] {
+		kinds = append(kinds, power+" (a missing sync shows only if the adapter's restart loses what is not synced)")
 	}
 	return kinds
 }

@@ -23,8 +23,11 @@ type finding struct {
 
 // explain shortens a difference, and says whether it repeats.
 func (c *checker) explain(d *difference) (*finding, error) {
-	if d.err == errNoCleanup || d.err == errEndlessWrites {
-		return nil, fmt.Errorf("%w; to run only this sequence: %s", d.err, c.command(d.sequence))
+	switch d.err {
+	case errSkips:
+		return nil, fmt.Errorf("%w\n%s", d.err, d.evidence)
+	case errNoCleanup, errEndlessWrites:
+		return nil, fmt.Errorf("%w\n%sto run only this sequence:\n%s", d.err, d.evidence, c.command(d.sequence))
 	}
 	p, err := c.replayer.repeat(d.run)
 	if err != nil {
@@ -33,9 +36,12 @@ func (c *checker) explain(d *difference) (*finding, error) {
 	if len(p.moves) != len(d.moves) {
 		return nil, errNoRun
 	}
-	p, err = c.replayer.shorten(p, func(p path) (int, bool) {
-		shorter := c.differenceLike(d, p.run)
-		if shorter == nil {
+	p, err = c.shorten(p, func(p path) (int, bool) {
+		shorter := c.differenceIn(p.run, d)
+		if !d.isLike(shorter) {
+			return 0, false
+		}
+		if shorter.clock.hasStrayTimer() && !d.clock.hasStrayTimer() { // it lacks an event that has reset the timer
 			return 0, false
 		}
 		d = shorter
@@ -45,15 +51,13 @@ func (c *checker) explain(d *difference) (*finding, error) {
 		return nil, err
 	}
 	f := c.findingOf(d, p)
-	f.details += c.howOften(d)
+	howOften := c.howOften(d)
+	f.details += howOften + c.timeHint(d, howOften == "")
 	return f, nil
 }
 
-// differenceLike returns a difference of the same agent in another run, or nil.
-func (c *checker) differenceLike(d *difference, r run) *difference {
-	if d.isFinal() {
-		return nil
-	}
+// differenceIn returns a difference in another run, of the same agent as a known one, or nil.
+func (c *checker) differenceIn(r run, d *difference) *difference {
 	s := c.partOf(r, d.agent)
 	s = s.upTo(len(s.steps) - 1)
 	if d.endsInProbe() && s.last().canTear() && c.canRestartAfter(s) {
@@ -67,16 +71,13 @@ func (c *checker) differenceLike(d *difference, r run) *difference {
 func (c *checker) howOften(d *difference) string {
 	const tries = 10
 	repeats := 0
-	for last, i := d, 0; i < tries; i++ {
-		if last != nil && last.isFinal() {
-			return ""
-		}
-		_, last = c.compare(d.sequence)
-		if last != nil {
+	for i := 0; i < tries && c.canRun(); i++ {
+		_, again := c.compare(d.sequence)
+		if again != nil {
 			repeats++
 		}
 	}
-	if repeats == tries {
+	if repeats == tries || !c.canRun() {
 		return ""
 	}
 	return fmt.Sprintf("it repeats in only %d of %d tries: the node depends on chance or on a race, or Do returns before it is idle\n", repeats, tries)
@@ -96,7 +97,7 @@ func (c *checker) findingOf(d *difference, p path) *finding {
 	if d.err != nil {
 		f.diff = strings.TrimSpace(d.err.Error()) + "\n"
 	}
-	f.details += f.diff
+	f.details += f.diff + d.evidence
 	return f
 }
 

@@ -1,17 +1,20 @@
 package conform
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/harness/testflag"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -45,6 +48,22 @@ func TestNodesThatFail(t *testing.T) {
 	}
 }
 
+func waitForNobody() int { select {} }
+
+func TestStuckGoroutinesAreShown(t *testing.T) {
+	leaks := func() int {
+		go waitForNobody()
+		go waitForNobody()
+		return 1
+	}
+	for want, second := range map[string]func() int{"1 goroutine [select": waitForNobody, "2 goroutines [select": leaks} {
+		sys, node := counting(second)
+		text := resultOf(t, sys, subjectOf(node.create), little)
+		wantIn(t, text, want, "conform.waitForNobody (")
+		wantNoneIn(t, text, "tRunner", "bubbles.enter")
+	}
+}
+
 func TestANodeThatHangs(t *testing.T) {
 	outside := make(chan struct{})
 	b := bubbles{t: t, limit: time.Millisecond}
@@ -53,14 +72,58 @@ func TestANodeThatHangs(t *testing.T) {
 	}
 }
 
+// A bubble that deadlocks runs no Cleanup, so no later node can start.
+func TestShorteningKeepsADeadlock(t *testing.T) {
+	sys, node := counting(waitForNobody)
+	isRegistered := false
+	text := resultOf(t, sys, subjectOf(func(t *testing.T, id model.ID) Node[int, int] {
+		if isRegistered {
+			panic("duplicate registration")
+		}
+		isRegistered = true
+		t.Cleanup(func() { isRegistered = false })
+		return node.create(t, id)
+	}), little)
+	wantIn(t, text, "2. receives 1", "are blocked")
+	wantNoneIn(t, text, "duplicate", "chance")
+}
+
+func TestAPoolOfTimers(t *testing.T) {
+	timers := sync.Pool{New: func() any { return time.NewTimer(time.Hour) }}
+	use := func() int {
+		timer := timers.Get().(*time.Timer)
+		timer.Reset(time.Microsecond)
+		<-timer.C
+		timers.Put(timer)
+		return 1
+	}
+	sys, node := counting(use)
+	use()
+	wantIn(t, resultOf(t, sys, subjectOf(node.create), little), "no difference in")
+	use()
+}
+
 const childVariable = "CONFORM_CHILD"
 
 // TestChild is run by the tests below.
 func TestChild(t *testing.T) {
 	mode := os.Getenv(childVariable)
+	outside, slowly := make(chan bool), make(chan bool)
+	go func() {
+		for range slowly {
+			<-time.After(20 * time.Millisecond) // of real time
+			slowly <- true
+		}
+	}()
 	sys, node := counting(func() int {
 		switch mode {
 		case "", "fixed":
+			return 1
+		case "hangs":
+			<-outside
+		case "slow":
+			slowly <- true
+			<-slowly
 			return 1
 		case "panics":
 			go panic("in a goroutine")
@@ -69,7 +132,17 @@ func TestChild(t *testing.T) {
 		return 7
 	})
 	wants := map[string]string{"known": "+ 8", "other": "+ 9", "fixed": "+ 8"}
-	Check(t, sys, node.create, Options{WantDifference: wants[mode]})
+	create := func(t *testing.T, id model.ID) Node[int, int] {
+		t.Log("a node of", t.Name())
+		switch mode {
+		case "skips":
+			t.Skip("no such platform")
+		case "fails":
+			t.Fatal("no such file")
+		}
+		return node.create(t, id)
+	}
+	Check(t, sys, create, Options{WantDifference: wants[mode]})
 }
 
 func child(t *testing.T, mode string, passes bool, flags ...string) string {
@@ -96,6 +169,39 @@ func TestAKnownDifference(t *testing.T) {
 	wantIn(t, child(t, "known", true), "as expected, bank differs")
 	wantIn(t, child(t, "other", false), `wants a difference with "+ 9"`)
 	wantIn(t, child(t, "fixed", false), "no difference in", "wants a difference")
+}
+
+func TestOnlyTheFailingNodeLogs(t *testing.T) {
+	for mode, want := range map[string]int{"": 0, "differs": 1, "fails": 1} {
+		text := child(t, mode, mode == "")
+		if strings.Count(text, "a node of TestChild") != want {
+			t.Errorf("the log should be there %d times:\n%s", want, text)
+		}
+	}
+}
+
+func TestASkipIsNoDifference(t *testing.T) {
+	wantIn(t, child(t, "skips", true), "no such platform", "--- SKIP")
+}
+
+func TestACheckStopsBeforeTheTimeout(t *testing.T) {
+	longtest.Require(t) // a busy machine can miss the margin
+	wantIn(t, child(t, "slow", true, "-test.timeout=3s"), "no difference in", "the longer runs were stopped before the test's timeout")
+	wantIn(t, child(t, "hangs", false, "-test.timeout=3s"), "has not become idle before the test's timeout", "1 goroutine [chan receive]")
+}
+
+func TestALateCheckFails(t *testing.T) {
+	c, err := newChecker(test{Call: testcall.Next(t), sys: new(banking("")), subject: bankWith("")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.progress = func() { c.isLate.Store(true) }
+	f, err := c.sample(0)
+	if f != nil || err != nil {
+		t.Fatal(f, err)
+	}
+	_, err = c.verdict()
+	wantIn(t, fmt.Sprint(err), "stopped before the test's timeout: no difference in")
 }
 
 func TestArtifacts(t *testing.T) {

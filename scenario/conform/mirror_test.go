@@ -95,8 +95,12 @@ func resultOf(t *testing.T, sys model.System, s subject, effort float64) string 
 		return err.Error()
 	}
 	c.effort = effort
+	checked := 0
 	c.command = func(s sequence) string {
-		if c.coverage.nodes < 300 && c.coverage.nodes%5 == 0 { // the stepper is slow
+		isEarly := c.coverage.nodes < 300 && c.coverage.nodes%5 == 0 // the stepper is slow
+		isLonger := c.coverage.longer > checked && checked < 5
+		if isEarly || isLonger {
+			checked = c.coverage.longer
 			p, err := c.replayer.repeat(s.run)
 			if err != nil || !slices.EqualFunc(p.moves, s.moves, func(a, b model.Move) bool { return digestOf(a) == digestOf(b) }) {
 				t.Errorf("the stepper does not repeat the run %v: %v", s.moves, err)

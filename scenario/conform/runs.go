@@ -119,12 +119,12 @@ func (r replayer) envelopeLike(at stepper.State, m model.Move) (similar *call.En
 }
 
 // shorten removes ever smaller pieces of a path, as long as a prefix of the rest still fails. The
-// function returns the length of that prefix.
-func (r replayer) shorten(p path, fails func(path) (moves int, ok bool)) (path, error) {
+// function returns the length of that prefix. It stops early if no more nodes can run.
+func (c *comparer) shorten(p path, fails func(path) (moves int, ok bool)) (path, error) {
 	for size := max(1, len(p.moves)/2); size > 0; {
 		before := len(p.moves)
-		for at := before - size; at >= 0; at = min(at, len(p.moves)) - size {
-			shorter, err := r.extend(p.prefix(at), p.moves[at+size:])
+		for at := before - size; at >= 0 && c.canRun(); at = min(at, len(p.moves)) - size {
+			shorter, err := c.replayer.extend(p.prefix(at), p.moves[at+size:])
 			if err != nil {
 				return p, err
 			}

@@ -19,6 +19,8 @@ type sequence struct {
 	run
 	agent model.ID
 	steps []step // the first is the beginning
+
+	endsAtStrayTimer bool // see clock.strayIn
 }
 
 // step is an event of a sequence.
@@ -46,7 +48,7 @@ func (t *table) begin(id model.ID, start int) sequence {
 	}
 	first := step{transition: t.transition(t.state(stateKey{agent: id, incarnation: -1}, nil), event{Move: m})}
 	first.taken = first.results[0] // the search of the model has made all starts
-	return sequence{run{start: start}, id, []step{first}}
+	return sequence{run: run{start: start}, agent: id, steps: []step{first}}
 }
 
 // partOf returns an agent's part of a run, as far as a node can be given that.
@@ -91,7 +93,7 @@ func (t *table) stepOf(from *state, m model.Move) (_ step, isPossible bool) {
 
 // eventsOf returns those that can have a move as a result.
 func (t *table) eventsOf(m model.Move) (events []event) {
-	e := event{model.Move{Kind: m.Kind, From: model.VisibleSender(m.From, m.Body), To: m.To, Body: m.Body}, isInterruption(m.Kind)}
+	e := event{Move: model.Move{Kind: m.Kind, From: model.VisibleSender(m.From, m.Body), To: m.To, Body: m.Body}, isTorn: isInterruption(m.Kind)}
 	switch m.Kind {
 	case model.PowerInterrupt, model.PowerInterruptAct:
 		return nil
@@ -121,7 +123,7 @@ func (s step) canTear() bool { return !s.isTorn && !s.Kind.Fault() && s.Kind != 
 // not know of these writes.
 func (t *table) torn(s sequence, writes int) sequence {
 	last := s.last()
-	last.transition = t.transition(last.from, event{last.Move, true})
+	last.transition = t.transition(last.from, event{Move: last.Move, isTorn: true})
 	last.taken, last.writes = nil, writes
 	s.steps = append(slices.Clone(s.steps[:len(s.steps)-1]), last)
 	return s

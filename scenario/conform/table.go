@@ -39,13 +39,14 @@ type state struct {
 type event struct {
 	model.Move      // without the alternative; the Body of a notice is its signal
 	isTorn     bool // the node crashes between two writes
+	hasTimers  bool // the agent's timers may fire in it; see fitsWithTimers
 }
 
 type eventKey struct {
-	kind   model.MoveKind
-	isTorn bool
-	from   model.ID
-	detail string // the action, or the encoded body
+	kind              model.MoveKind
+	isTorn, hasTimers bool
+	from              model.ID
+	detail            string // the action, or the encoded body
 }
 
 // transition is an event in a state. It has no results if the agent cannot take the event there.
@@ -56,7 +57,12 @@ type transition struct {
 
 	isCompared bool // a node has had one of its results
 	isProbed   bool // a node has crashed at each of its writes
+	declines   int  // by adapters
 }
+
+// isDeclined reports whether walks should give up on a transition. One decline is not enough,
+// because an adapter may be able to give the event after another history.
+func (t *transition) isDeclined() bool { return t.declines >= 3 && !t.isCompared }
 
 // result is one of the alternatives of a transition.
 type result struct {
@@ -67,7 +73,7 @@ type result struct {
 	writes    int // after which a node is expected to have this result of a crash
 
 	isCompared bool // a node has had it
-	isDeclined bool // a node has taken another alternative, so walks avoid this one
+	isAvoided  bool // by walks, because a node has taken another alternative
 }
 
 func newTable(sys *model.System) (*table, error) {
@@ -95,7 +101,7 @@ func (t *table) encode(codec *canonical.Codec, value any) string {
 }
 
 func (t *table) transition(from *state, e event) *transition {
-	key := eventKey{e.Kind, e.isTorn, e.From, e.Action}
+	key := eventKey{e.Kind, e.isTorn, e.hasTimers, e.From, e.Action}
 	switch e.Kind {
 	case model.Deliver:
 		key.detail = t.encode(t.codecs.Body, e.Body)
@@ -109,6 +115,9 @@ func (t *table) transition(from *state, e event) *transition {
 }
 
 func (t *table) resultsOf(from *state, e event) (results []*result) {
+	if e.hasTimers {
+		return t.withTimers(from, e)
+	}
 	site := call.Site{Agent: from.agent, What: e.Kind.Handler()}
 	outcomes, err := call.Guard(site, call.DefaultLimit, func() ([]model.Outcome, error) { return t.outcomes(from, e), nil })
 	t.err = cmp.Or(t.err, err)
@@ -190,3 +199,28 @@ func (t *table) inOrder(sent []message) (sorted []message, envelopes []call.Enve
 	}
 	return sorted, envelopes, nil
 }
+
+// envelopesOf returns the encodings of inOrder, or nil if a message is invalid.
+func (t *table) envelopesOf(sent []message) []call.Envelope {
+	_, envelopes, _ := t.inOrder(sent)
+	return envelopes
+}
+
+// without returns those of some messages that others do not match, in whatever order.
+func (t *table) without(some, others []message) (rest []message) {
+	sorted, envelopes, err := t.inOrder(some)
+	if err != nil {
+		return some
+	}
+	unmatched := t.envelopesOf(others)
+	for i, e := range envelopes {
+		if at := slices.Index(unmatched, e); at >= 0 {
+			unmatched = slices.Delete(unmatched, at, at+1)
+		} else {
+			rest = append(rest, sorted[i])
+		}
+	}
+	return rest
+}
+
+func (t *table) isPart(some, all []message) bool { return t.without(some, all) == nil }

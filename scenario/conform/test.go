@@ -37,6 +37,10 @@ func (t test) check() {
 	default:
 		err = t.checkAll(c)
 	}
+	if errors.Is(err, errSkips) {
+		finish(nil)
+		t.Skip(printable.Lines(err.Error()))
+	}
 	finish(err)
 	if err != nil {
 		t.Error(printable.Lines(err.Error()))
@@ -89,20 +93,29 @@ func (t test) checkOne(c *checker) error {
 	if _, hasDeadline := t.Deadline(); !hasDeadline { // as in a debugger
 		c.bubbles.limit = call.NoLimit
 	}
+	c.bubbles.showsLog = true
 	c.announce = func(i int, s step) { fmt.Fprintln(t.Output(), c.lineOf(i, s)) }
 	followed, d := c.compare(s)
 	if c.coverage.unjudged > 0 {
 		t.Log(c.coverage.unjudgedLine())
 	}
+	if c.coverage.declined > 0 {
+		t.Log(c.coverage.declinedLine())
+	}
 	if d == nil {
 		t.Logf("no difference in %d of %d events; to see whether the bug is fixed, run the test without -%s", followed, len(s.steps), testflag.PathFlag)
 		return c.err
+	}
+	if d.err == errSkips {
+		return d.err
 	}
 	p, err := c.replayer.repeat(d.run)
 	if err != nil {
 		return err
 	}
-	return t.report(c.findingOf(d, p))
+	f := c.findingOf(d, p)
+	f.details += c.timeHint(d, false) // only one node runs, as a debugger needs it
+	return t.report(f)
 }
 
 func (t test) report(f *finding) error {

@@ -21,6 +21,11 @@ import (
 // and the purity of handlers. It returns nil if there is no violation.
 func (c *checker) searchModel(ctx context.Context) (*finding, error) {
 	const states = 10_000
+	if !c.stopAt.IsZero() {
+		var cancel func()
+		ctx, cancel = context.WithDeadline(ctx, c.stopAt)
+		defer cancel()
+	}
 	r, err := explorer.Explore(ctx, *c.sys, explorer.Options{MaxStates: int64(min(states, c.scaled(states))), CheapLabels: true})
 	if err != nil || r.Violation == nil {
 		return nil, err
@@ -49,7 +54,7 @@ func (c *checker) violationOn(suspect run) (*finding, error) {
 		}
 		p.add(choices[i])
 	}
-	p, err = r.shorten(p, func(p path) (int, bool) { return len(p.moves), r.failureOf(p) != nil })
+	p, err = c.shorten(p, func(p path) (int, bool) { return len(p.moves), r.failureOf(p) != nil })
 	if err != nil {
 		return nil, err
 	}

@@ -22,7 +22,8 @@ const lull = 5_000
 // the direct.Guide of its walker.
 type sampler struct {
 	*checker
-	walker *direct.Walker
+	walker  *direct.Walker
+	padding *padding // nil until the longer runs begin
 
 	// The present walk.
 	run     run // also with the idle moves that are new
@@ -53,14 +54,18 @@ func (c *checker) sample(seed uint64) (f *finding, err error) {
 		if err != nil {
 			return err
 		}
-		for f == nil && err == nil && !s.isDone() {
+		for f == nil && err == nil && !s.isDone() && c.canRun() {
 			s.walk()
 			f, err = s.judgeWalk()
 			c.progress()
 		}
+		c.coverage.isStopped = c.isLate.Load()
+		c.coverage.isGrowing = s.lastGrowth > s.work*9/10 || s.tornEvents >= s.scaled(mostEvents)/2
+		if f == nil && err == nil {
+			f, err = s.sampleLonger(seed)
+		}
 		return err
 	})
-	c.coverage.isGrowing = s.lastGrowth > s.work*9/10 || s.tornEvents >= s.scaled(mostEvents)/2
 	return f, err
 }
 
@@ -107,6 +112,9 @@ func (s *sampler) goesInCircles() bool {
 func (s *sampler) catchUp() {
 	for _, n := range s.walker.Moves[s.known:] {
 		s.add(s.walker.Move(n))
+		if s.padding != nil {
+			s.padding.idle = nil
+		}
 	}
 	s.known = len(s.walker.Moves)
 }
@@ -119,7 +127,7 @@ func (s *sampler) add(m model.Move) {
 	p, next, isPossible := s.preview(m)
 	switch {
 	case p == nil:
-	case isPossible:
+	case isPossible && !next.isDeclined():
 		next.end = len(s.run.moves)
 		p.steps = append(p.steps, next)
 		s.repeats++
@@ -141,7 +149,7 @@ func (s *sampler) preview(m model.Move) (p *part, next step, isPossible bool) {
 		return p, step{}, false
 	}
 	next, isPossible = s.stepOf(p.last().taken.to, m)
-	return p, next, isPossible && !next.taken.isDeclined
+	return p, next, isPossible && !next.taken.isAvoided
 }
 
 // Permits implements direct.Guide.
@@ -165,7 +173,7 @@ func (s *sampler) held() model.ID {
 	if s.sys.TimersLast { // a timer would overtake the message that is held back
 		return 0
 	}
-	if s.walks%2 == 0 || len(s.walker.Moves) <= s.walks%latest {
+	if s.padding != nil || s.walks%2 == 0 || len(s.walker.Moves) <= s.walks%latest {
 		return 0
 	}
 	return s.agents[s.walks/2%len(s.agents)]
@@ -175,7 +183,11 @@ func (s *sampler) held() model.ID {
 func (s *sampler) SeeIdle(m model.Move) {
 	s.catchUp()
 	p, next, isPossible := s.preview(m)
-	if isPossible && !s.made[next.taken] && s.isNew(p.last(), next) {
+	switch {
+	case !isPossible || next.isDeclined():
+	case s.padding != nil:
+		s.pad(m)
+	case !s.made[next.taken] && s.isNew(p.last(), next):
 		s.add(m)
 	}
 }
@@ -213,6 +225,9 @@ func (s *sampler) judgeWalk() (*finding, error) {
 		}
 	}
 	for _, id := range s.agents {
+		if !s.canRun() {
+			break
+		}
 		part := s.parts[id].sequence
 		part.run = s.run
 		if d := s.tryPart(part); d != nil {
@@ -224,6 +239,12 @@ func (s *sampler) judgeWalk() (*finding, error) {
 
 // tryPart compares a sequence up to its last new step.
 func (s *sampler) tryPart(part sequence) *difference {
+	if part.steps[0].isDeclined() {
+		return nil
+	}
+	if s.padding != nil {
+		return s.tryWhole(part)
+	}
 	end := len(part.steps) - 1
 	for end > 0 && !s.isNew(part.steps[end-1], part.steps[end]) {
 		end--
@@ -233,6 +254,7 @@ func (s *sampler) tryPart(part sequence) *difference {
 	}
 	s.lastNews = s.work
 	before := len(s.coverage.compared)
+	declined := s.coverage.declined
 	followed, d := s.compare(part.upTo(end))
 	if d != nil {
 		return d
@@ -240,8 +262,11 @@ func (s *sampler) tryPart(part sequence) *difference {
 	if len(s.coverage.compared) > before {
 		s.lastGrowth = s.work
 	}
-	if followed <= end {
-		s.decline(part.steps[:followed+1])
+	if followed <= end && s.coverage.declined == declined {
+		s.avoid(part.steps[:followed+1])
+	}
+	if followed == 0 {
+		return nil
 	}
 	for i := 1; i < followed; i++ {
 		s.pairs[[2]*transition{part.steps[i-1].transition, part.steps[i].transition}] = true
@@ -249,19 +274,19 @@ func (s *sampler) tryPart(part sequence) *difference {
 	return s.probeWrites(part.upTo(followed - 1))
 }
 
-// decline lets later walks avoid the last alternative in some steps that a node has not followed.
+// avoid lets later walks avoid the last alternative in some steps that a node has not followed.
 // Otherwise few sequences would get past several choices.
-func (s *sampler) decline(steps []step) {
+func (s *sampler) avoid(steps []step) {
 	s.coverage.diverged++
 	for _, at := range slices.Backward(steps) {
 		if len(at.results) == 1 {
 			continue
 		}
-		hasOther := slices.ContainsFunc(at.results, func(r *result) bool { return r != at.taken && !r.isDeclined })
+		hasOther := slices.ContainsFunc(at.results, func(r *result) bool { return r != at.taken && !r.isAvoided })
 		for _, r := range at.results {
-			r.isDeclined = r.isDeclined && hasOther // a node can choose at random
+			r.isAvoided = r.isAvoided && hasOther // a node can choose at random
 		}
-		at.taken.isDeclined = true
+		at.taken.isAvoided = true
 		return
 	}
 }
@@ -276,7 +301,7 @@ func (s *sampler) probeWrites(part sequence) *difference {
 		if at.taken.to == at.from { // there are many such steps, and few of them write
 			limit /= 2
 		}
-		isDue := at.canTear() && !at.isProbed && s.tornEvents < limit
+		isDue := at.canTear() && !at.isProbed && s.tornEvents < limit && s.canRun()
 		if !isDue || !s.canRestartAfter(part.upTo(i)) {
 			continue
 		}

@@ -1,0 +1,92 @@
+package conform
+
+import (
+	"math/rand/v2"
+
+	"github.com/caulk-go/caulk/internal/agent/direct"
+	"github.com/caulk-go/caulk/model"
+)
+
+// A node can count its retries, or store what its agent ignores. No new transition shows such a
+// mistake. So a check ends with longer runs: whole walks, with idle moves in them.
+
+// longerShare is the part of mostCalls and mostEvents that longer runs get in addition.
+const longerShare = 10
+
+// padding draws the idle moves of longer runs.
+type padding struct {
+	rng  *rand.Rand
+	idle []model.Move // in the present state of the walk
+
+	// Each walk has its own mix, because a long burst leaves few events for all else.
+	oneIn, longestBurst int
+}
+
+func (p *padding) beginWalk() {
+	p.idle = nil
+	p.oneIn = 1 << p.rng.IntN(3)
+	p.longestBurst = 1 << p.rng.IntN(6)
+}
+
+// pad notes an idle move, and sometimes adds some of those that the present state has.
+func (s *sampler) pad(m model.Move) {
+	p := s.padding
+	p.idle = append(p.idle, m)
+	repeats := s.repeats
+	for p.rng.IntN(p.oneIn+1) == 0 {
+		burst := 1
+		if p.rng.IntN(4) == 0 {
+			burst += p.rng.IntN(p.longestBurst)
+		}
+		for range min(burst, direct.Longest-len(s.run.moves)) {
+			s.add(m)
+		}
+		m = p.idle[p.rng.IntN(len(p.idle))]
+	}
+	s.repeats = repeats // the walk must go on, because only a later step may show the damage
+}
+
+// sampleLonger returns the first finding in longer runs, or nil.
+func (s *sampler) sampleLonger(seed uint64) (*finding, error) {
+	s.padding = &padding{rng: rand.New(rand.NewPCG(seed, 2))}
+	calls := s.work + s.scaled(mostCalls/longerShare)
+	events := s.wholeEvents() + s.scaled(mostEvents/longerShare)
+	// After a deadlock, a right node can fail because its predecessor had no Cleanup.
+	for s.work < calls && s.wholeEvents() < events && s.canRun() && !s.bubbles.hasDeadlocked {
+		s.padding.beginWalk()
+		s.walk()
+		f, err := s.judgeWalk()
+		if f != nil || err != nil {
+			return f, err
+		}
+		s.progress()
+	}
+	return nil, nil
+}
+
+// tryWhole compares a whole sequence. It returns no difference that time may have caused: the
+// adapter's sleeps add up, and its author cannot know how long a run will be.
+func (s *sampler) tryWhole(part sequence) *difference {
+	if s.bubbles.hasDeadlocked {
+		return nil
+	}
+	s.coverage.longer++
+	part.endsAtStrayTimer = true
+	followed, d := s.compare(part)
+	if d == nil && followed < len(part.steps) && s.clock.Load().strayIn > 0 {
+		s.coverage.mistimed++
+	}
+	if d == nil || d.err == errEndsTest || d.err == errSkips {
+		return d
+	}
+	d.endsAtStrayTimer = false
+	if s.mayComeFromTime(d) {
+		s.coverage.mistimed++
+		return nil
+	}
+	isCutShort := d.err == errTimeout || d.err == nil && s.isLate.Load() // the event, or the experiments
+	if isCutShort {
+		return nil
+	}
+	return d
+}

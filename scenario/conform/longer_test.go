@@ -1,0 +1,220 @@
+package conform
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/caulk-go/caulk/model"
+)
+
+// caller sends 1 to agent 2 at each retry, and ignores what it receives.
+type caller struct{}
+
+func (caller) Fresh(model.ID, []model.ID, int) (bool, numbers)  { return false, nil }
+func (caller) Receive(bool, model.Message[int]) (bool, numbers) { return false, nil }
+
+func (caller) Actions() []model.Action[bool, int] {
+	retry := func(bool) (bool, numbers, bool) { return false, model.Send(2, 1), true }
+	return []model.Action[bool, int]{{Name: "retry", Kind: model.Timer, Do: retry}}
+}
+
+// scripted is a node that calls a function for each event, and returns what has been sent since the last one.
+type scripted struct {
+	do   func(model.Move)
+	sent chan int // to agent 2
+}
+
+func (n *scripted) Read(*bool) {}
+func (n *scripted) send()      { n.sent <- 1 }
+
+func (n *scripted) Do(m model.Move) (sent numbers) {
+	n.do(m)
+	synctest.Wait()
+	for len(n.sent) > 0 {
+		sent = append(sent, model.Send(2, <-n.sent)...)
+	}
+	return sent
+}
+
+// checkCaller checks nodes of a caller that only receives 5, again and again.
+func checkCaller(t *testing.T, effort float64, script func(n *scripted) func(model.Move)) string {
+	sys := paying(model.Of(caller{}), 5)
+	sys.Network = model.Set
+	sys.Agents[1] = model.Named("payer", model.Of(quiet{}))
+	return resultOf(t, sys, subjectOf(func(*testing.T, model.ID) Node[bool, int] {
+		n := &scripted{sent: make(chan int, 1000)}
+		n.do = script(n)
+		return n
+	}), effort)
+}
+
+// quiet sends 5 to agent 1.
+type quiet struct{}
+
+func (quiet) Fresh(model.ID, []model.ID, int) (int, numbers) { return 0, model.Send(1, 5) }
+func (quiet) Receive(int, model.Message[int]) (int, numbers) { return 0, nil }
+
+// timed returns a script with a real timer, whose period depends on the retries so far. Do waits after each event.
+func timed(period func(retries int) time.Duration, wait time.Duration) func(*scripted) func(model.Move) {
+	return func(n *scripted) func(model.Move) {
+		var timer *time.Timer
+		fired := make(chan bool, 1000)
+		timer = time.AfterFunc(period(0), func() {
+			n.send()
+			fired <- true
+			timer.Reset(period(len(fired)))
+		})
+		return func(m model.Move) {
+			if m.Kind == model.Act {
+				<-time.After(time.Second)
+			}
+			if m.Kind != model.Beginning {
+				<-time.After(wait)
+			}
+		}
+	}
+}
+
+func after(most int, later time.Duration) func(int) time.Duration {
+	return func(retries int) time.Duration {
+		if retries < most {
+			return time.Second
+		}
+		return later
+	}
+}
+
+func wantNoneIn(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if strings.Contains(text, part) {
+			t.Errorf("%q is in:\n%s", part, text)
+		}
+	}
+}
+
+func TestLongerRunsFindANodeThatGivesUp(t *testing.T) {
+	for _, wait := range []time.Duration{0, time.Millisecond} {
+		text := checkCaller(t, 0.2, timed(after(6, 1000*time.Hour), wait))
+		wantIn(t, text, `7. takes the action "retry" the state before`, "missing: 1 to payer")
+		wantNoneIn(t, text, "goes away", "fired")
+	}
+}
+
+func TestTimeCausesNoAlarmInLongerRuns(t *testing.T) {
+	const excused = "in longer runs ended where a timer may have fired"
+	wantIn(t, checkCaller(t, 0.2, timed(after(0, time.Second), 100*time.Millisecond)), "no difference in", excused)
+	wantIn(t, checkCaller(t, 0.2, timed(after(6, 3*time.Second), 0)), "no difference in", excused)
+}
+
+// lazy has no timer, but sends at the first delivery after a deadline.
+func lazy(deadline time.Duration) func(*scripted) func(model.Move) {
+	return func(n *scripted) func(model.Move) {
+		last := time.Now()
+		return func(m model.Move) {
+			if m.Kind == model.Beginning {
+				return
+			}
+			<-time.After(time.Second)
+			if m.Kind == model.Act || time.Since(last) > deadline {
+				last = time.Now()
+				n.send()
+			}
+		}
+	}
+}
+
+func TestADeadlineWithoutATimer(t *testing.T) {
+	wantIn(t, checkCaller(t, 0.2, lazy(6*time.Second)), "no difference in", "not judged: ")
+	wantIn(t, checkCaller(t, little, lazy(time.Millisecond)), "differs", "it is right if a timer has fired during another event")
+}
+
+func TestADifferenceNamesTime(t *testing.T) {
+	stray := func(n *scripted) func(model.Move) {
+		time.AfterFunc(time.Second, n.send)
+		return func(m model.Move) {
+			switch m.Kind {
+			case model.Act:
+				n.send()
+			case model.Deliver:
+				<-time.After(time.Minute)
+			}
+		}
+	}
+	wantIn(t, checkCaller(t, little, stray), "was due in event 1, and has probably fired there")
+	late := func(n *scripted) func(model.Move) {
+		return func(m model.Move) {
+			if m.Kind == model.Act {
+				time.AfterFunc(5*time.Millisecond, n.send)
+			}
+		}
+	}
+	wantIn(t, checkCaller(t, little, late), "the difference goes away 8ms later")
+}
+
+func TestMoreEffortGivesMoreEvents(t *testing.T) {
+	events := func(effort float64) (count int) {
+		text := checkCaller(t, effort, func(n *scripted) func(model.Move) {
+			return func(m model.Move) {
+				count++
+				if m.Kind == model.Act {
+					n.send()
+				}
+			}
+		})
+		wantIn(t, text, "no difference in", "a power failure (a missing sync", "time stood still between events")
+		return count
+	}
+	if few, many := events(little), events(4*little); many < 2*few {
+		t.Errorf("nodes get %d and %d events", few, many)
+	}
+}
+
+func TestAnAdapterCanDecline(t *testing.T) {
+	never := func(*scripted) func(model.Move) { return func(model.Move) { Decline("no clock") } }
+	wantIn(t, checkCaller(t, little, never), "nothing was compared, because the adapter declined 3 events")
+
+	sys := banking("")
+	restarts(&sys)
+	node := changed(bankWith(""), func(a *adapter) {
+		a.interrupt = func(model.Move, int) ([]message, bool) {
+			Decline("no\x1bdisk")
+			return nil, true
+		}
+	})
+	text := resultOf(t, sys, node, little)
+	wantIn(t, text, "no difference in", "the adapter declined", "events: a crash between writes (no")
+	wantNoneIn(t, text, "\x1b", "ended early")
+}
+
+func TestACrashBetweenTwoSends(t *testing.T) {
+	agent := durable{machine{next: func(int, int) (int, numbers) { return 1, numbers{{To: 2, Body: 7}, {To: 2, Body: 8}} }}}
+	for _, c := range []struct {
+		network    model.Network
+		body, disk int
+		want       string
+	}{
+		{model.Fifo, 7, 1, "no difference in"},
+		{model.Bag, 8, 1, "no difference in"},
+		{model.Fifo, 8, 1, "differs"},
+		{model.Bag, 9, 1, "differs"},
+		{model.Bag, 7, 0, "differs"},
+	} {
+		sys := paying(model.Of(agent), 1)
+		sys.Network = c.network
+		restarts(&sys)
+		node := changed(mirrorOf(sys, reflect.TypeFor[int]()), func(a *adapter) {
+			do := a.do
+			a.interrupt = func(m model.Move, writes int) ([]message, bool) {
+				if c.disk == 1 {
+					do(m)
+				}
+				return []message{{To: 2, Body: c.body}}, writes == 0
+			}
+		})
+		wantIn(t, resultOf(t, sys, node, little), c.want)
+	}
+}
