@@ -29,6 +29,7 @@ type checker struct {
 	*comparer
 	agents   []model.ID // that are tested
 	effort   float64
+	wanted   string    // Options.WantDifference
 	progress func()    // is called after each walk
 	stopAt   time.Time // before the test's timeout; it can be zero
 }
@@ -39,7 +40,7 @@ func newChecker(t test) (*checker, error) {
 	if effort < 0 || effort > testflag.MaxEffort {
 		return nil, fmt.Errorf("the effort is %d: use 1 to %d", effort, testflag.MaxEffort)
 	}
-	c := &checker{effort: float64(effort), progress: func() {}}
+	c := &checker{effort: float64(effort), wanted: t.WantDifference, progress: func() {}}
 	caller, err := call.New(t.sys, 0)
 	if err != nil {
 		return nil, err

@@ -21,6 +21,11 @@ type finding struct {
 	command  string // runs only the sequence; empty for a violation
 }
 
+// matches reports whether a difference is the one that Options.WantDifference names.
+func (f *finding) matches(wanted string) bool {
+	return wanted != "" && strings.Contains(printable.Squeeze(f.headline+" "+f.diff), printable.Squeeze(wanted))
+}
+
 // explain shortens a difference, and says whether it repeats.
 func (c *checker) explain(d *difference) (*finding, error) {
 	switch d.err {
@@ -52,7 +57,10 @@ func (c *checker) explain(d *difference) (*finding, error) {
 	}
 	f := c.findingOf(d, p)
 	howOften := c.howOften(d)
-	f.details += howOften + c.timeHint(d, howOften == "")
+	f.details += howOften
+	if !f.matches(c.wanted) { // a pause can fail a test that would pass, as with a data race in its adapter
+		f.details += c.timeHint(d, howOften == "")
+	}
 	return f, nil
 }
 

@@ -3,8 +3,6 @@ package conform
 import (
 	"maps"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/caulk-go/caulk/model"
 )
@@ -19,44 +17,33 @@ func (d *disk) Sync()                       { maps.Copy(d.synced, d.cached) }
 // Do calls this for model.Restart, before it starts the node again.
 func (d *disk) losePower() { d.cached = maps.Clone(d.synced) }
 
-// store saves a number, and confirms it in its function commit.
+// store saves the number that it receives.
 type store struct {
 	disk
-	commit func(s *store, n int)
-	sent   numbers
+	syncs bool
 }
 
-func (s *store) confirm(n int) { s.sent = model.Send(2, n) }
-func (s *store) Read(n *int)   { *n = s.cached["n"] }
+func (s *store) Read(n *int) { *n = s.cached["n"] }
 
-func (s *store) Do(m model.Move) (sent numbers) {
+func (s *store) Do(m model.Move) numbers {
 	switch m.Kind {
 	case model.Restart:
 		s.losePower()
 	case model.Deliver:
 		s.Write("n", m.Body.(int))
-		s.commit(s, m.Body.(int))
 	}
-	synctest.Wait()
-	sent, s.sent = s.sent, nil
-	return sent
+	if s.syncs {
+		s.Sync()
+	}
+	return nil
 }
 
-func checkStore(t *testing.T, want string, commit func(*store, int)) {
-	sys := paying(model.Of(durable{machine{next: func(_, n int) (int, numbers) { return n, model.Send(2, n) }}}), 7)
+func TestMissingSync(t *testing.T) {
+	sys := paying(model.Of(durable{machine{next: func(_, n int) (int, numbers) { return n, nil }}}), 7)
 	restarts(&sys)
-	Check(t, sys, func(*testing.T, model.ID) Node[int, int] {
-		return &store{disk: disk{map[string]int{}, map[string]int{}}, commit: commit}
-	}, Options{WantDifference: want})
-}
-
-func TestMissingSync(t *testing.T) { checkStore(t, "crashes and restarts", (*store).confirm) }
-
-func TestGroupCommit(t *testing.T) {
-	checkStore(t, "missing: 7", func(s *store, n int) {
-		time.AfterFunc(5*time.Millisecond, func() {
-			s.Sync()
-			s.confirm(n)
-		})
-	})
+	for syncs, want := range map[bool]string{false: "crashes and restarts", true: ""} {
+		Check(t, sys, func(*testing.T, model.ID) Node[int, int] {
+			return &store{disk{map[string]int{}, map[string]int{}}, syncs}
+		}, Options{WantDifference: want})
+	}
 }

@@ -60,13 +60,14 @@ func (quiet) Receive(int, model.Message[int]) (int, numbers) { return 0, nil }
 // timed returns a script with a real timer, whose period depends on the retries so far. Do waits after each event.
 func timed(period func(retries int) time.Duration, wait time.Duration) func(*scripted) func(model.Move) {
 	return func(n *scripted) func(model.Move) {
-		var timer *time.Timer
-		fired := make(chan bool, 1000)
-		timer = time.AfterFunc(period(0), func() {
-			n.send()
-			fired <- true
-			timer.Reset(period(len(fired)))
-		})
+		var arm func(retries int)
+		arm = func(retries int) {
+			time.AfterFunc(period(retries), func() {
+				n.send()
+				arm(retries + 1)
+			})
+		}
+		arm(0)
 		return func(m model.Move) {
 			if m.Kind == model.Act {
 				<-time.After(time.Second)

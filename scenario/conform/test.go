@@ -125,7 +125,7 @@ func (t test) report(f *finding) error {
 	isDifference := f.command != ""
 	switch {
 	case t.WantDifference == "" || !isDifference:
-	case strings.Contains(printable.Squeeze(f.headline+" "+f.diff), printable.Squeeze(t.WantDifference)):
+	case f.matches(t.WantDifference):
 		const expected = "as expected, "
 		text = expected + text
 		o = outcome.Outcome{Verdict: []string{expected + f.headline}}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -116,6 +117,8 @@ func Muted(t *testing.T) (standIn *testing.T, log func() string) {
 	for _, name := range []string{"name", "tstate"} {
 		field(standIn, name).Set(field(t, name))
 	}
+	races := func(t *testing.T) *atomic.Int64 { return field(t, "lastRaceErrors").Addr().Interface().(*atomic.Int64) }
+	races(standIn).Store(races(t).Load()) // or the data race of an earlier test would fail this one
 	field(standIn, "parent").Set(field(t, "common").Addr())
 	writer := reflect.New(field(standIn, "o").Type().Elem())
 	field(writer.Interface(), "c").Set(field(standIn, "common").Addr())
