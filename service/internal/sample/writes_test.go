@@ -34,11 +34,11 @@ func add(s *counter.Service, n int) int {
 // startRescuer starts a loop that registers, and then rescues a task that it has seen claimed for ten turns.
 func startRescuer(s *counter.Service) {
 	go func() {
-		time.Sleep(time.Millisecond)
+		<-time.After(time.Millisecond)
 		add(s, 2*noise)
 		add(s, 3*noise)
 		add(s, 4*noise)
-		for turns := 0; turns < 10; time.Sleep(5 * time.Second) {
+		for turns := 0; turns < 10; <-time.After(5 * time.Second) {
 			if add(s, noise) == claimed {
 				turns++
 			}
@@ -49,10 +49,10 @@ func startRescuer(s *counter.Service) {
 
 // enqueue adds a task, and leaves a goroutine behind that does it.
 func enqueue(_ context.Context, s *counter.Service) error {
-	time.Sleep(time.Second)
+	<-time.After(time.Second)
 	if add(s, 0) == 0 && add(s, enqueued) == enqueued {
 		go func() {
-			time.Sleep(time.Millisecond)
+			<-time.After(time.Millisecond)
 			add(s, 5*noise)
 			add(s, claimed-enqueued)
 			add(s, overwritten-rescued+noise)
@@ -101,7 +101,7 @@ func TestDurableWrites(t *testing.T) {
 	r := counter.RulesWithNew(t, func(s *counter.Service) {
 		add(s, 70)
 		go func() {
-			time.Sleep(time.Second)
+			<-time.After(time.Second)
 			for i := range 3 {
 				add(s, 0)
 				add(s, 1)
