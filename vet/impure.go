@@ -12,8 +12,8 @@ import (
 // advice maps packages to what to do instead of using them. The longest matching prefix of a path
 // counts.
 var advice = map[string]string{
-	"math/rand":    "random choices are moves: offer an own action for each outcome",
-	"crypto/rand":  "random choices are moves: offer an own action for each outcome",
+	"math/rand":    "random choices are moves: offer an action for each outcome",
+	"crypto/rand":  "random choices are moves: offer an action for each outcome",
 	"hash/maphash": "its seed differs in each process: use a fixed hash function, such as hash/fnv",
 	"os":           "keep IO out of the algorithm: pass the data to the agent when you create it",
 	"io/ioutil":    "keep IO out of the algorithm: pass the data to the agent when you create it",
@@ -34,7 +34,7 @@ func (b *body) impurities() {
 		case *ast.Ident:
 			b.use(n)
 		case *ast.GoStmt:
-			b.report(n, "starts a goroutine: a handler returns immediately; model later work as an own action or a message")
+			b.report(n, "starts a goroutine: a handler returns immediately; model later work as an action or a message")
 		case *ast.SelectStmt:
 			b.report(n, "selects among channels: caulk chooses the order of events; receive a message instead")
 			return false
@@ -79,7 +79,7 @@ func (b *body) use(id *ast.Ident) {
 	from, name := obj.Pkg().Path(), obj.Name()
 	switch {
 	case from == "time" && slices.Contains(clockFuncs, name) && obj.Parent() == obj.Pkg().Scope():
-		b.report(id, "uses time.%s: time is a move: model a timeout as an own action of kind model.Timer", name)
+		b.report(id, "uses time.%s: time is a move: model a timeout as an action of kind model.Timer", name)
 		return
 	case from == "fmt" && (strings.HasPrefix(name, "Print") || strings.HasPrefix(name, "Scan")):
 		b.report(id, "uses fmt.%s: keep IO out of the algorithm: reports show every state and message", name)
