@@ -52,11 +52,17 @@ func TestAChangeShowsItsEntries(t *testing.T) {
 	checkChange(t, []record{old}, []record{old, later}, "Of[1] → {Epoch: 1, Until: 3}")
 	checkChange(t, []record{old, later}, []record{later}, "Of[0] {Epoch: 1, Until: 2} → nothing")
 	checkChange(t, model.IDSet{1: true, 2: true, 3: true, 4: true, 5: true}, model.IDSet{1: true, 2: true, 3: true, 4: true, 5: true, 6: true}, "Of[6] → true")
+	checkChange(t, []int{1, 2, 3, 4, 5, 6}, []int{1, 2, 3, 4, 5, 7}, "Of[5] 6 → 7")
+	checkChange(t, []bool{false, false}, []bool{false, true}, "Of[1] → true")
+	checkChange(t, [3]int{}, [3]int{1: 4}, "Of[1] 0 → 4")
 
 	// Here the whole values say more, or are shorter.
 	checkChange(t, nil, []record{old}, "Of [] → [{Epoch: 1, Until: 2}]")
 	checkChange(t, map[int]int{1: 2}, nil, "Of {1: 2} → {}")
 	checkChange(t, model.IDSet{1: true}, model.IDSet{1: true, 2: true}, "Of {1} → {1, 2}")
 	checkChange(t, []int{1, 2, 3}, []int{2, 3, 4}, "Of [1, 2, 3] → [2, 3, 4]")
+	checkChange(t, []int{1, 2, 3}, []int{1, 3}, "Of [1, 2, 3] → [1, 3]")
+	checkChange(t, []int{100, 200, 300}, []int{100, 200, 400}, "Of [100, 200, 300] → [100, 200, 400]")
+	checkChange(t, map[int][]int{1: {3}, 2: {3}}, map[int][]int{1: {3}, 2: {1, 3}}, "Of[2] [3] → [1, 3]")
 	checkChange(t, address{10, 0, 0, 1}, address{10, 0, 0, 2}, "Of 10.0.0.1 → 10.0.0.2")
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/internal/values/canonical"
 )
@@ -47,14 +48,14 @@ func Lines(changes []Change, indent string) string {
 func Fields(old, new any) []Change { return Named(old, new, nil) }
 
 // Named is Fields with the names of some values. With a namer, constants also have their names,
-// wherever that shows their difference.
+// wherever that shows their difference, and a short list is one value.
 func Named(old, new any, namer canonical.Namer) []Change {
 	if before, ok := old.(canonical.Parts); ok {
 		if after, ok := new.(canonical.Parts); ok {
 			return parts(before, after)
 		}
 	}
-	return differ{namer: namer, namesConstants: namer != nil}.compare(reflect.ValueOf(&old).Elem(), reflect.ValueOf(&new).Elem(), "")
+	return differ{namer: namer, namesConstants: namer != nil, keepsLists: namer != nil}.compare(reflect.ValueOf(&old).Elem(), reflect.ValueOf(&new).Elem(), "")
 }
 
 // Brief is Fields with values in the short form of canonical.Brief, wherever that shows their difference. So constants
@@ -64,14 +65,15 @@ func Brief(old, new any) []Change {
 }
 
 // Within is Brief for two values of a field, which can be unexported. The paths begin with its name. A map that is
-// or becomes empty is one value.
+// or becomes empty is one value, and so is a short list.
 func Within(name string, old, new reflect.Value, namer canonical.Namer) []Change {
-	return differ{isBrief: true, keepsEmpty: true, namer: namer}.compare(old, new, name)
+	return differ{isBrief: true, keepsEmpty: true, keepsLists: true, namer: namer}.compare(old, new, name)
 }
 
 type differ struct {
 	isBrief        bool
 	keepsEmpty     bool // a map that is or becomes empty is one value, as a slice is
+	keepsLists     bool // a short list is one value
 	namesConstants bool
 	namer          canonical.Namer
 }
@@ -88,6 +90,31 @@ func isSmallSet(v reflect.Value) bool {
 	return member.Kind() == reflect.Bool || member.Size() == 0
 }
 
+// longestList is the number of characters up to which a list is short.
+const longestList = 60
+
+// isShortList reports whether a value is a slice of a few simple elements, which is easier to read
+// as a whole than as edits by index. In an array, or in a slice of booleans, the index is what matters.
+func (d differ) isShortList(v reflect.Value) bool {
+	if v.Kind() != reflect.Slice || v.Len() > smallSet || v.Type().Elem().Kind() == reflect.Bool {
+		return false
+	}
+	for i := range v.Len() {
+		if text := d.shownText(v.Index(i)); strings.HasSuffix(text, "}") || strings.HasSuffix(text, "]") {
+			return false
+		}
+	}
+	return utf8.RuneCountInString(d.shownText(v)) <= longestList
+}
+
+// shownText returns the text that a change has for a value, unless that text hides the difference.
+func (d differ) shownText(v reflect.Value) string {
+	if d.isBrief {
+		return d.briefText(v)
+	}
+	return d.constantsText(v)
+}
+
 // maxPath limits the length of paths, because a value can be cyclic.
 const maxPath = 1000
 
@@ -98,14 +125,17 @@ func (d differ) compare(old, new reflect.Value, at string) (changes []Change) {
 		return nil
 	}
 	isBrief := d.isBrief && d.briefText(old) != d.briefText(new)
+	hasNames := d.namesConstants && d.constantsText(old) != d.constantsText(new)
 	if isBrief {
 		whole = []Change{{at, d.briefText(old), d.briefText(new)}}
-	} else if d.namesConstants && d.constantsText(old) != d.constantsText(new) {
+	} else if hasNames {
 		whole = []Change{{at, d.constantsText(old), d.constantsText(new)}}
 	}
 	old, new = canonical.AsGoMap(old), canonical.AsGoMap(new)
 	isSet := isBrief && isSmallSet(old) && isSmallSet(new)
-	if isSet || !old.IsValid() || !new.IsValid() || len(at) > maxPath {
+	showsDifference := isBrief || hasNames
+	isList := d.keepsLists && showsDifference && d.isShortList(old) && d.isShortList(new)
+	if isSet || isList || !old.IsValid() || !new.IsValid() || len(at) > maxPath {
 		return whole
 	}
 	switch old.Kind() {
