@@ -110,7 +110,7 @@ func (t twins) refusal(possible []stepper.Choice) string {
 	}
 	switch {
 	case choosesOtherwise && m.Choice != "":
-		return "cannot choose " + m.Choice
+		return "cannot choose " + choiceText(m.Choice)
 	case choosesOtherwise:
 		return ""
 	case m.Kind == model.Act && slices.ContainsFunc(t.fixed.System().Node(m.To).Actions(), isItsAction):

@@ -40,7 +40,10 @@ func stepOfKind(sys *model.System, m model.Move) story.Step {
 func labelText(step trace.Step) string {
 	if label, chosen, ok := strings.Cut(step.Label, "} chooses "); ok {
 		step.Label = label + "}"
-		return labelText(step) + ", chooses " + chosen
+		return labelText(step) + ", chooses " + choiceText(chosen)
+	}
+	if action, chosen, ok := strings.Cut(step.Label, fmt.Sprintf(" %d chooses ", step.To)); ok && !strings.Contains(action, "{") {
+		return action + ", chooses " + choiceText(chosen)
 	}
 	before, message, _ := strings.Cut(strings.TrimSuffix(step.Label, "}"), "{")
 	switch parts := strings.SplitN(message, ";", 3); len(parts) {
@@ -109,7 +112,7 @@ func (w Words) StepOf(m model.Move) story.Step {
 		l.What = strings.TrimSpace(w.textOf(messageOf(m)) + " " + l.What)
 	}
 	if m.Choice != "" {
-		l.What += ", chooses " + m.Choice
+		l.What += ", chooses " + choiceText(m.Choice)
 	}
 	l.Who, l.What = printable.Line(l.Who), printable.Line(l.What)
 	return l
