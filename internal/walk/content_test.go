@@ -40,7 +40,7 @@ type grant struct {
 func (grant) Kind() string { return "Lease" }
 
 func TestFieldsDoNotRepeatTheKind(t *testing.T) {
-	if got := messageText(grant{Node: 3, Lease: struct{ Seq int }{1}}); got != "Lease Node 3 Seq 1" {
+	if got := messageText(grant{Node: 3, Lease: struct{ Seq int }{1}}); got != "Lease Node 3, Seq 1" {
 		t.Error(got)
 	}
 }

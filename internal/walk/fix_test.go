@@ -74,7 +74,7 @@ func TestFindFix(t *testing.T) {
 	path := stepsOf("write 1", "{entry;1->2}", "write 1", "write 1")
 	for _, c := range []struct{ action, change, want string }{
 		{"write", "state", "Log stays [{Epoch: 7, N: 1}]"},
-		{"write", "message", "sends entry Epoch 7 N 0 to agent 2; does not send entry N 2 to agent 2"},
+		{"write", "message", "sends entry Epoch 7, N 0 to agent 2; does not send entry N 2 to agent 2"},
 		{"write", "guard", "cannot take this action in this state"},
 		{"write", "none", ""},
 		{"renamed", "state", ""},
@@ -99,10 +99,10 @@ func TestZerosThatCanBeValues(t *testing.T) {
 			t.Errorf("the first message is %q, want %q", got, want)
 		}
 	}
-	check("value A 0 B 0 C 0 N 0", 1)
-	check("value A 0 B 0 C 0 N 0", 2)
+	check("value A 0, B 0, C 0, N 0", 1)
+	check("value A 0, B 0, C 0, N 0", 2)
 	sys.Agents[1] = model.Named("client", sys.Agents[1])
-	check("value A 0 B 0 C 0 N 0", 1)
+	check("value A 0, B 0, C 0, N 0", 1)
 }
 
 type shard int

@@ -88,14 +88,14 @@ func TestWhichZerosAMessageShows(t *testing.T) {
 		bodies []any  // on one path
 		want   string // the text of the first
 	}{
-		{[]any{ownType{}}, "ownType A 0 B 0 C 0 Job {}"},
-		{[]any{ownType{Job: order{Serial: 1}}}, `ownType A 0 B 0 C 0 Job.Client "" Job.Serial 1`},
+		{[]any{ownType{}}, "ownType A 0, B 0, C 0, Job {}"},
+		{[]any{ownType{Job: order{Serial: 1}}}, `ownType A 0, B 0, C 0, Job.Client "", Job.Serial 1`},
 		{[]any{narrow{Type: "Put"}}, "Put N 0"},
 		{[]any{narrow{Type: "Job"}}, "Job N 0"},
 		{[]any{query{Type: "Answer"}, query{Type: "Answer", Value: 1}}, "Answer Value 0"},
 		{[]any{query{Type: "Answer"}, query{Type: "Write", Value: 1}}, "Answer"},
 		{[]any{broad{narrow{Type: "Put"}, 1}}, "Put M 1"},
-		{[]any{broad{narrow{Type: "Put"}, 1}, broad{narrow{Type: "Put", Job: order{"a", 1}}, 1}}, "Put Job {} M 1"},
+		{[]any{broad{narrow{Type: "Put"}, 1}, broad{narrow{Type: "Put", Job: order{"a", 1}}, 1}}, "Put Job {}, M 1"},
 	} {
 		sys := pairOf(false, "send", func(bool) (_ bool, sent []model.Message[any], _ bool) {
 			for _, body := range test.bodies {
@@ -125,7 +125,7 @@ func TestValuesWithAMethodString(t *testing.T) {
 	if got := told.Note(0); got != "IsSet → true, Secret 0 → 7" {
 		t.Errorf("the changes are %s", got)
 	}
-	if got := told.Messages[0].Text; got != "answer A 0 B 0 C 0 Named secret" {
+	if got := told.Messages[0].Text; got != "answer A 0, B 0, C 0, Named secret" {
 		t.Errorf("the message is %s", got)
 	}
 }

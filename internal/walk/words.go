@@ -62,9 +62,9 @@ func kindOf(body any) string {
 	return model.MessageKind(version.Own(body))
 }
 
-// textOf returns the kind and detail of a message. If it has no Detail method, its fields are added,
-// except one that repeats the kind; names do not repeat it either. A body without fields, such as a
-// string, is shown with its content.
+// textOf returns the kind and detail of a message. If it has no Detail method, its fields are added
+// with commas, except one that repeats the kind; names do not repeat it either. A body without
+// fields, such as a string, is shown with its content.
 func (w Words) textOf(m model.Message[any]) (text string) {
 	body := version.Own(m.Body)
 	defer func() { // Kind and Detail are user code, and can panic
@@ -82,11 +82,13 @@ func (w Words) textOf(m model.Message[any]) (text string) {
 	if len(fields) == 1 && fields[0].Name == "" {
 		return contentText(kind, body, w.namer)
 	}
+	separator := " "
 	for _, f := range w.usage.shown(body, kind, fields) {
 		repeatsKind := f.Text == kind || f.Text == strconv.Quote(kind)
 		isEmptyPayload := f.Name == kind && f.Text == "{}"
 		if f.Name != "" && !repeatsKind && !isEmptyPayload {
-			text += " " + strings.TrimPrefix(f.Name, kind+".") + " " + f.Text
+			text += separator + strings.TrimPrefix(f.Name, kind+".") + " " + f.Text
+			separator = ", "
 		}
 	}
 	return text

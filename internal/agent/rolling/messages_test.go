@@ -80,7 +80,7 @@ func TestAnOptionalFieldIsSkipped(t *testing.T) {
 	for _, sys := range []model.System{rolling(t, short, unsafe, scenario.Rollout{}), rolling(t, unsafe, short, scenario.Rollout{})} {
 		r := expect(t, sys, "violated: it gets 7")
 		steps := walk.Along(&sys, nil, trace.Path{Steps: r.Violation.Path}, "").Steps
-		if what := steps[len(steps)-1].What; what != "hinted N 6 Fee 1, skips Fee" {
+		if what := steps[len(steps)-1].What; what != "hinted N 6, Fee 1, skips Fee" {
 			t.Errorf("the last step is %q", what)
 		}
 	}
@@ -128,7 +128,7 @@ func TestAnOlderMessageShowsOnlyItsOwnFields(t *testing.T) {
 		t.Errorf("the last step is %q", what)
 	}
 	for _, m := range told.Messages {
-		want := "hinted N 7 Fee 1"
+		want := "hinted N 7, Fee 1"
 		if m.Sent == 0 {
 			want = "plain N 7"
 		}

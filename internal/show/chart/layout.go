@@ -158,8 +158,12 @@ func (c *Chart) wrap(label string, remarks ...string) []string {
 	fits := func(text string) bool {
 		return len(printable.Pack([]string{text}, c.labelWidth(), mostLines+2)) <= mostLines+1
 	}
+	short, hasShort := c.short[label]
 	if c.moves != nil { // other labels have no fields
 		label = story.DropZeros(label, fits)
+	}
+	if !fits(label) && hasShort {
+		label = story.DropZeros(short, fits)
 	}
 	if !fits(label) { // otherwise a cut would hardly save a line
 		label = printable.ShortenClauses(label, mostLines*c.labelWidth())

@@ -25,6 +25,7 @@ type told struct {
 	fates    []fate   // of each message
 	sections []story.Section
 	setting  string
+	short    map[string]string // see story.ShortTexts
 }
 
 // move is what a story adds to a Row.
@@ -70,7 +71,7 @@ func (w noteWidth) pack(items []string, wideLines int) []string {
 
 // Of returns the chart of a story of agents. The caller sets its End.
 func Of(s *story.Story) *Chart {
-	c := &Chart{LoopFrom: s.LoopFrom, told: told{setting: s.Setting}}
+	c := &Chart{LoopFrom: s.LoopFrom, told: told{setting: s.Setting, short: story.ShortTexts(s)}}
 	for _, a := range s.Agents {
 		c.Agents = append(c.Agents, a.Name)
 	}

@@ -14,6 +14,8 @@ import (
 type Section struct {
 	Title   string
 	Entries []Entry
+
+	wraps bool // a long entry goes on in further rows
 }
 
 // Entry says something about an agent, or about a message between two.
@@ -26,6 +28,8 @@ type Entry struct {
 // violation can be due to, and what cannot happen in a stuck run. terminal is as for Text.
 func (s *Story) Ending(terminal int) (rows []string) {
 	const longestRow = 240 // a state can have thousands of fields
+	const mostRows = 4     // of one entry
+	width := cmp.Or(terminal, longestRow)
 	var sections []Section
 	if s.End.Stuck != nil {
 		sections = append(sections, s.LastStates())
@@ -46,8 +50,15 @@ func (s *Story) Ending(terminal int) (rows []string) {
 			rows = append(rows, indent+section.Title)
 		}
 		for _, e := range section.Entries {
-			row := fmt.Sprintf("%s%s  %s", indent, pad(e.Who, who), strings.Join(e.Parts, ", "))
-			rows = append(rows, clip(strings.TrimRight(row, " "), cmp.Or(terminal, longestRow)))
+			lines := []string{strings.Join(e.Parts, ", ")}
+			if section.wraps && len(e.Parts) > 0 {
+				lines = printable.Pack(lines, max(width-len(indent)-who-len(gap), leastRoom), mostRows)
+			}
+			name := e.Who
+			for _, line := range lines {
+				rows = append(rows, clip(strings.TrimRight(indent+pad(name, who)+gap+line, " "), width))
+				name = ""
+			}
 		}
 	}
 	return rows
@@ -154,7 +165,7 @@ func (s *Story) horizons() []int {
 
 // missedSection lists the Missed messages in order of sending. Of many, it prefers those to deciding agents, and then the latest.
 func (s *Story) missedSection() Section {
-	const most, longestMessage = 8, 80
+	const most = 8
 	var missed []int
 	for i, isMissed := range s.Missed() {
 		if isMissed {
@@ -173,14 +184,15 @@ func (s *Story) missedSection() Section {
 	slices.SortFunc(missed, func(a, b int) int { return rank(b) - rank(a) })
 	listed := missed[:min(len(missed), most)]
 	slices.Sort(listed)
-	section, obstacle := Section{Title: "not delivered:"}, s.Obstacles()
+	section, obstacle := Section{Title: "not delivered:", wraps: true}, s.Obstacles()
+	short := ShortTexts(s)
 	for _, i := range listed {
 		m := s.Messages[i]
 		remark := sentText(m.Sent)
 		if why := obstacle(m); why != "" {
 			remark += "; " + why
 		}
-		text := printable.Shorten(m.Text, longestMessage) + "  (" + remark + ")"
+		text := cmp.Or(short[m.Text], m.Text) + "  (" + remark + ")"
 		section.Entries = append(section.Entries, Entry{s.Agents[m.From-1].Name + " → " + s.Agents[m.To-1].Name, []string{text}})
 	}
 	if more := len(missed) - len(listed); more > 0 {

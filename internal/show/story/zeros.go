@@ -20,17 +20,22 @@ func DropZeros(text string, fits func(string) bool) string {
 	if fits(text) {
 		return text
 	}
-	short := text
+	short, commas := text, commasBetweenFields(text)
 	for _, at := range slices.Backward(zeroField.FindAllStringIndex(text, -1)) {
 		from, to := at[0], at[1]
 		isWholeValue := to == len(text) || text[to] == ' '
 		next, _ := utf8.DecodeRuneInString(strings.TrimSpace(text[to:]))
 		isProse := unicode.IsLower(next) // of a method Detail
-		if text[from] == '"' || !isWholeValue || isProse {
+		hasComma := slices.Contains(commas, to)
+		isField := hasComma || (isWholeValue && !isProse)
+		if text[from] == '"' || !isField {
 			continue
 		}
+		if hasComma {
+			to++
+		}
 		text = text[:from] + text[to:]
-		short = text + " …"
+		short = strings.TrimSuffix(text, " …") + " …"
 		if fits(short) {
 			break
 		}

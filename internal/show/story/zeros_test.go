@@ -22,6 +22,19 @@ func TestZerosAreDroppedBeforeAValueIsCut(t *testing.T) {
 	}
 }
 
+func TestAZeroIsDroppedWithItsComma(t *testing.T) {
+	const text = `Put Index 0, Job.Name "", Nodes [Node 1, Node 0, Node 2], Peers []`
+	for _, want := range []string{
+		`Put Index 0, Job.Name "", Nodes [Node 1, Node 0, Node 2], …`,
+		`Put Index 0, Nodes [Node 1, Node 0, Node 2], …`,
+		`Put Nodes [Node 1, Node 0, Node 2], …`,
+	} {
+		if got := story.ShortenMessage(text, utf8.RuneCountInString(want)); got != want {
+			t.Errorf("the text is %s, want %s", got, want)
+		}
+	}
+}
+
 func TestOwnWordsKeepTheirZeros(t *testing.T) {
 	for _, text := range []string{"Put moves shard 0 from replica 0", "Bits [true false true false true]", "receives Ack 0 from agent 1"} {
 		if got := story.DropZeros(text, func(string) bool { return false }); got != text {
