@@ -89,6 +89,24 @@ func TestATimerThatNeverExpires(t *testing.T) {
 	}
 }
 
+func TestAnIdleTimerNamesItsOwnerAndItsCause(t *testing.T) {
+	system := func(timer model.Action[int, int]) model.System {
+		sys := spending(always(func(v model.View) bool { return coins(v) < 2 }))
+		sys.Agents = append(sys.Agents, model.Of(scripted[int, int]{}), model.Of(scripted[int, int]{actions: []model.Action[int, int]{timer}}))
+		return sys
+	}
+	for _, timersLast := range []bool{false, true} {
+		sys := system(timerAt("never set", 7))
+		sys.TimersLast = timersLast
+		text := caveatText(t, explore(t, sys, explorer.Options{}), explorer.CaveatIdleTimer)
+		checkText(t, "a timer that is never set", text, `"never set" of agent 4`, true)
+		checkText(t, "a timer that is never set", text, "its condition", true)
+		checkText(t, "a timer that is never set", text, "fault", false)
+	}
+	renewed := explore(t, renewal{byBeat: true}.system(neverFails()), explorer.Options{})
+	checkText(t, "a lease that is always renewed", caveatText(t, renewed, explorer.CaveatIdleTimer), "allow the fault", true)
+}
+
 type wallet struct{ purse }
 
 func TestAPropertySkipsAnAgentThatContainsItsType(t *testing.T) {

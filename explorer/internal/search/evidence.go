@@ -21,7 +21,7 @@ type Evidence struct {
 	HasNoticed  bool // the method Disconnected was called
 
 	// Possible contains the names of the actions that some local state permits. It is empty for a
-	// system without countdowns, because only a proof without clocks is compared with it.
+	// system without countdowns and without TimersLast, where no timer has to wait for its turn.
 	Possible map[string]bool
 
 	// sentByTimers contains the kinds of messages that timers have sent. It is nil if only the table
@@ -57,7 +57,7 @@ func (s *Search) EvidenceSoFar() Evidence {
 
 // possibleActions returns Evidence.Possible.
 func (s *Search) possibleActions() map[string]bool {
-	if !s.Sys.Model.HasCountdowns() {
+	if !s.Sys.Model.HasCountdowns() && !s.Sys.Model.TimersLast {
 		return nil
 	}
 	possible := map[string]bool{}

@@ -307,12 +307,23 @@ func (j *judge) checkTimers() {
 		if owners[timer.Action] == nil {
 			names = append(names, timer.Action)
 		}
-		owners[timer.Action] = append(owners[timer.Action], j.sys.NameOf(timer.Agent))
+		owners[timer.Action] = append(owners[timer.Action], j.sys.NameOf(j.ownerOf(timer)))
 	}
 	for _, name := range names {
-		text := fmt.Sprintf("no run lets the timer %q of %s expire%s: %s", name, printable.Enumerate(owners[name], "or"), j.extent(), j.timerCure())
+		text := fmt.Sprintf("no run lets the timer %q of %s expire%s: %s", name, printable.Enumerate(owners[name], "or"), j.extent(), j.timerCure(name))
 		j.Caveats = append(j.Caveats, Caveat{Kind: IdleTimer, Timer: name, Subject: strings.Join(owners[name], ", "), Text: text})
 	}
+}
+
+// ownerOf returns the first agent that has one of search.Timers. The agent in the activity only
+// stands for its type and role, and can have other timers.
+func (j *judge) ownerOf(timer search.Activity) model.ID {
+	first := j.sys.Node(timer.Agent)
+	isTimer := func(a model.NodeAction) bool { return a.Kind == model.Timer && a.Name == timer.Action }
+	isOwner := func(n model.Node) bool {
+		return n.StateType() == first.StateType() && n.Role() == first.Role() && slices.ContainsFunc(n.Actions(), isTimer)
+	}
+	return model.ID(1 + slices.IndexFunc(j.sys.Agents, isOwner))
 }
 
 // checkActions adds a caveat for each type of agents whose actions no search can know.
@@ -340,26 +351,31 @@ const idleCure = "check that the receivers accept what is sent, unless they must
 // isShallow reports whether a limit of the user is the likeliest reason why something has not happened.
 func (j *judge) isShallow() bool { return j.found.EndedBy != "" && !j.found.IsEffort && !j.IsByProof }
 
-// timerCure names the likeliest reason why a timer does not expire. If that is removed in vain,
-// the next search names the next one.
-func (j *judge) timerCure() string {
+// timerCure names the likeliest reason why the timer with a name does not expire. If that is removed
+// in vain, the next search names the next one.
+func (j *judge) timerCure(name string) string {
 	limit, isLimited := j.sys.Budgets[model.Timeouts]
 	hasFaults := slices.ContainsFunc(model.Faults(), func(f model.Fault) bool { return f.Allowed(j.sys) })
-	mayStarve := j.sys.TimersLast && j.found.HasDelivered
-	const ofFaults, ofTraffic = "allow the fault that it is for", "do not let timers wait for messages if these never pause"
+	// Only a timer that was set, and had to wait for messages or for its countdown, is known to need
+	// something that goes wrong. Any other timer expires as soon as its condition is true.
+	hasWaited := j.Evidence.Possible[name]
+	lacksFault := hasWaited && !hasFaults
+	mayStarve := hasWaited && j.sys.TimersLast && j.found.HasDelivered
+	const ofFaults = "allow the fault that it is for"
+	const ofTraffic = "if the messages never pause, change the protocol so that the network is sometimes empty"
 	switch {
 	case isLimited && limit == 0:
 		return "allow more timeouts"
 	case j.isShallow():
 		return "search further"
-	case !hasFaults && mayStarve:
-		return ofFaults + "; where it needs none, " + ofTraffic
-	case !hasFaults:
+	case lacksFault && mayStarve:
+		return ofFaults + "; " + ofTraffic
+	case lacksFault:
 		return ofFaults
 	case mayStarve:
 		return ofTraffic
 	case isLimited:
 		return "if its condition is right, allow more timeouts"
 	}
-	return "check that its condition can become true with these faults"
+	return "check that its condition can become true in this setting, which may be too small"
 }
