@@ -31,7 +31,7 @@ func TestTheNoteOnAStarvedTimerWarnsOfResets(t *testing.T) {
 		t.Fatalf("the verdict is %s, want violated", r.Verdict)
 	}
 	notes := strings.Join(r.Notes, "\n")
-	for _, want := range []string{"retry", "never expires in this loop", "unless these messages keep resetting it", "Awaits"} {
+	for _, want := range []string{"retry", "never expires in this loop", "unless these messages keep resetting it", "Awaits", "change the protocol"} {
 		if !strings.Contains(notes, want) {
 			t.Errorf("the notes lack %q:\n%s", want, notes)
 		}

@@ -7,7 +7,6 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -33,9 +32,9 @@ func OfLasso(sys global.System, lasso *property.Lasso) []string {
 	for _, t := range starved {
 		names = append(names, actionName(sys, t.agent, t.action))
 	}
-	return []string{fmt.Sprintf("the fair timer %s never expires in this loop, because timers wait for the messages, which never pause; "+
-		"on real nodes it does not wait, unless these messages keep resetting it (see Action.Awaits): "+
-		"check this property without %s", printable.Enumerate(names, "or"), knob.TimersLast)}
+	return []string{fmt.Sprintf("the fair timer %s never expires in this loop, because timers wait for the messages, which never pause: "+
+		"change the protocol so that the network is sometimes empty, for example by letting a timer send the next message; "+
+		"on real nodes the timer expires, unless these messages keep resetting it (see Action.Awaits)", printable.Enumerate(names, "or"))}
 }
 
 // timer is an action of the agent with an index.
