@@ -86,7 +86,7 @@ const (
 //
 // Explore can be called from several goroutines, if the agents permit that.
 func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) {
-	ctx, finish := guardProgress(sweeps.Scope(ctx), &o)
+	ctx, finish := guardProgress(withTypeWarnings(sweeps.Scope(ctx)), &o)
 	defer finish()
 	return exploreIn(ctx, sys, o, withPlainRuns)
 }
@@ -283,6 +283,7 @@ func explore(s *search.Search, o Options, mode mode) (r *Report, err error) {
 	rep := &reporter{retracer: retracer{Search: s, opts: o}, mode: mode, agents: call.SaveAgents(s.Sys.Model)}
 	defer rep.agents.Close()
 	s.Progress = rep.progress()
+	warnOfMissingTypes(s.Ctx, s)
 	r, err = rep.searchOnAsEffort()
 	if r == nil && err == nil {
 		r, err = rep.report()

@@ -40,6 +40,9 @@ func (m missingType) Explain(v View) (text string, isLasting, isMistake bool) {
 	return fmt.Sprintf("no agent has the type %s; %s", nameBeside(m.wanted, seen...), strings.Join(others, ", ")), true, meant >= 0
 }
 
+// IsMissingType tells this cause from the others. A search warns of it at once.
+func (missingType) IsMissingType() {}
+
 // isMeantFor reports whether a type differs from that of an agent's states only by a pointer, or is an interface of it.
 func isMeantFor(wanted, actual reflect.Type) bool {
 	if wanted.Kind() == reflect.Interface {

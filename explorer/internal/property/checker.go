@@ -24,6 +24,10 @@ type Checker struct {
 	IsOverdue func() bool
 	Abandoned bool
 
+	// OnMissingType is called when a property is first seen to check nothing, because no agent has the
+	// type that it loops over. cause is a clause that names the type. The function can be nil.
+	OnMissingType func(property, cause string)
+
 	// An evaluation has read the messages in flight.
 	BoundaryReadsNetwork, AssumptionReadsNetwork bool
 

@@ -132,6 +132,11 @@ func (c *Checker) note(p *Property, e *evaluation) {
 		}
 		p.findings = append(p.findings, f)
 		text, isLasting, isMistake := f.cause.Explain(e.before)
+		_, isMissing := f.cause.(interface{ IsMissingType() })
+		mayBeIntended := !isMistake && p.Looks.HasRead // its other parts check something
+		if isMissing && !mayBeIntended && c.OnMissingType != nil {
+			c.OnMissingType(p.Name, text)
+		}
 		gap := Gap{NotYet, text}
 		switch {
 		case isMistake:

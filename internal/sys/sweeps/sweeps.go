@@ -34,21 +34,24 @@ type (
 	hangKey   struct{}
 )
 
-// WithOutput returns a context in which Announce calls a function, and does not write to standard
-// error.
+// WithOutput returns a context in which Announce and Say call a function, and do not write to
+// standard error.
 func WithOutput(ctx context.Context, say func(clause string)) context.Context {
 	return context.WithValue(ctx, outputKey{}, say)
 }
 
 // Announce must be called before each sweep. The first call in a process writes a warning.
 func Announce(ctx context.Context) {
-	announced.Do(func() {
-		say, isRedirected := ctx.Value(outputKey{}).(func(string))
-		if !isRedirected {
-			say = func(clause string) { fmt.Fprintf(os.Stderr, "caulk: %s.\n", clause) }
-		}
-		say(warning)
-	})
+	announced.Do(func() { Say(ctx, warning) })
+}
+
+// Say writes a warning of a running search to the output of a context; see WithOutput.
+func Say(ctx context.Context, clause string) {
+	if say, isRedirected := ctx.Value(outputKey{}).(func(string)); isRedirected {
+		say(clause)
+		return
+	}
+	fmt.Fprintf(os.Stderr, "caulk: %s.\n", clause)
 }
 
 // Scope returns a context whose sweeps end together. Within a scope, it returns the context itself.
