@@ -86,6 +86,21 @@ func TestFileShowsTheCause(t *testing.T) {
 	b.until(`[...document.querySelectorAll('#diagram .node polygon')].every((cell) => !/^rgb\(2\d\d, 2\d\d/.test(getComputedStyle(cell).fill))`) // none is light
 }
 
+// On a laptop, six agents are in sight at once, and no pane covers another one or the footer.
+func TestFileFitsSixAgents(t *testing.T) {
+	b := newBrowser(t)
+	b.do(chromedp.EmulateViewport(1440, 900), chromedp.Navigate(explored(t, 1, "--algo", "twophase-blocking", "--faults", "--param", "managers=5")))
+	b.until("document.querySelectorAll('#agents article:not(.observer)').length === 6")
+	b.press("#path li:nth-child(2) button") // a move with a handler, whose source is shown
+	b.until("document.querySelector('.source').checkVisibility()")
+	b.until("['#agents', 'html'].map((s) => document.querySelector(s)).every((e) => e.scrollHeight <= e.clientHeight)")
+	b.until(`(() => {
+		const boxes = [...document.querySelectorAll("section, footer")].filter((e) => e.checkVisibility()).map((e) => e.getBoundingClientRect());
+		const areApart = (a, b) => a.right <= b.left || b.right <= a.left || a.bottom <= b.top || b.bottom <= a.top;
+		return boxes.every((a, i) => boxes.slice(0, i).every((b) => areApart(a, b)));
+	})()`)
+}
+
 // Where nothing is violated a file shows the report, or how an agent comes to halt.
 func TestFileWithoutViolation(t *testing.T) {
 	b := newBrowser(t)

@@ -149,7 +149,8 @@ function fit(box) {
   const svg = box.querySelector("svg:not(.names)");
   if (!svg || !box.clientWidth) return;
   const { width, height } = svg.viewBox.baseVal;
-  const wide = (box.offsetWidth - 2) / width; // without scroll bars, which depend on the size
+  const room = box.id === "sequence" ? box.clientWidth : box.offsetWidth; // only the sequence always keeps room for its scroll bar
+  const wide = (room - 2) / width;
   const high = box.id === "diagram" ? (box.offsetHeight - 2) / height : 1;
   const least = box.id === "diagram" ? 0.8 : wide >= 0.58 ? wide : 0.68; // somewhat smaller letters are better than changes out of sight
   const scale = Math.min(box.closest(".large") ? 1.5 : 1.1, Math.max(Math.min(wide, high), least));
