@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -323,7 +324,7 @@ func (j *judge) ownerOf(timer search.Activity) model.ID {
 	isOwner := func(n model.Node) bool {
 		return n.StateType() == first.StateType() && n.Role() == first.Role() && slices.ContainsFunc(n.Actions(), isTimer)
 	}
-	return model.ID(1 + slices.IndexFunc(j.sys.Agents, isOwner))
+	return cmp.Or(model.ID(1+slices.IndexFunc(j.sys.Agents, isOwner)), timer.Agent)
 }
 
 // checkActions adds a caveat for each type of agents whose actions no search can know.
