@@ -17,6 +17,7 @@ import (
 	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/sys/children"
 	"github.com/caulk-go/caulk/internal/sys/sweeps"
+	"github.com/caulk-go/caulk/internal/sys/warning"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -44,7 +45,7 @@ Exit status:
      effort of a service can; or an agent halts while a liveness
      property is pending
 
-If a search does not end soon, add --effort 1. caulk then divides about 30 s among the complete search, hunts for deep violations, smaller settings, and a proof on a set. For a nightly search on all cores, give a higher effort and --aim deep-bugs.
+If a search does not end soon, add --effort 1. caulk then divides 5 to 30 s of CPU time among the complete search, hunts for deep violations, smaller settings, and a proof on a set. For a nightly search on all cores, give a higher effort and --aim deep-bugs.
 
 A random search is never complete: it needs a limit, and exits with 3 if it finds no violation.
 
@@ -54,7 +55,7 @@ The first interrupt ends the search with a report, and leaves a second for the o
 		Examples: []command.Example{
 			{Doc: "search for a violation"},
 			{Doc: "draw it: the states, and the messages that lead there", Flags: "--svg states.svg --sequence path.svg"},
-			{Doc: "allow more faults, and get the best answer in about 30 s", Flags: "--faults --effort 1"},
+			{Doc: "allow more faults, and get the best answer in 5 to 30 s", Flags: "--faults --effort 1"},
 		},
 		Action: explore,
 	}
@@ -162,11 +163,14 @@ func (agentsSubject) Search(c *command.Call, sys *model.System, o explorer.Optio
 func showProgress(c *command.Call, o *explorer.Options, advice string) *terminal.Meter {
 	meter := terminal.NewMeter(c.Stderr)
 	if c.Bool("quiet") {
-		c.Context = sweeps.WithOutput(c.Context, func(string) {})
+		c.Context = warning.WithOutput(c.Context, func(string) {})
 		o.Progress = func(explorer.Progress) {} // otherwise a slow effort prints its pace itself
 		return meter
 	}
-	c.Context = sweeps.WithOutput(c.Context, func(clause string) { meter.Note("Note: " + clause + ".") })
+	c.Context = warning.WithOutput(c.Context, func(clause string) { meter.Note("Note: " + clause + ".") })
+	if c.Bool("verbose") {
+		c.Context = sweeps.WithListener(c.Context, func() { meter.Note("Note: " + sweeps.Warning + ".") })
+	}
 	const long = 5 * time.Second
 	o.Progress = func(progress explorer.Progress) {
 		if progress.Violated != "" {

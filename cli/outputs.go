@@ -37,7 +37,7 @@ func diagramFlags() []command.Flag {
 func reportFlags() []command.Flag {
 	return []command.Flag{
 		{Name: "json", Category: outputCategory, Value: "FILE", Doc: "the report as JSON; its violation can be replayed"},
-		{Name: "verbose", Category: outputCategory, Doc: "show all counts, and for each move the changed fields and the messages sent", Brief: "show all counts, and all that each move changes"},
+		{Name: "verbose", Category: outputCategory, Doc: "show all counts, the details of each property, and for each move the changed fields and the messages sent", Brief: "show all counts, and all that each move changes"},
 		{Name: "quiet", Category: outputCategory, Doc: "no readable report, and no progress"},
 	}
 }
@@ -119,7 +119,7 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 	}
 	addStory(c, r, sys)
 	text := func() string {
-		var page terminal.Page
+		page := terminal.Page{Verbose: c.Bool("verbose")}
 		report.WriteSearch(&page, r, sys, commands)
 		return page.String()
 	}

@@ -13,8 +13,11 @@ import (
 	"github.com/caulk-go/caulk/internal/sys/pace"
 )
 
-// usualTime is how long an effort of 1 takes with handlers that need microseconds.
-const usualTime = 15 * time.Second
+// An effort of 1 takes usualRange, as the manual says. Its pace is compared with usualTime.
+const (
+	usualRange = "5 to 30 seconds of CPU time"
+	usualTime  = 15 * time.Second
+)
 
 // watch shows the progress of one search of an effort.
 type watch struct {
@@ -92,8 +95,8 @@ func (w watch) checkPace() {
 	}
 	p := w.progress(search.Progress{States: w.search.States, Depth: w.search.Deepest})
 	amount := int(w.question.Work / w.session.Unit)
-	p.Slow = fmt.Sprintf("at this pace, an effort of %d takes about %s instead of %s; "+knob.MaxTime.String()+" limits that",
-		amount, pace.Words(estimate), pace.Words(time.Duration(amount)*usualTime))
+	p.Slow = fmt.Sprintf("at this pace, an effort of %d takes about %s (an effort of 1 usually takes %s); %s limits the time",
+		amount, pace.Words(estimate), usualRange, knob.MaxTime.String())
 	if w.opts.Progress == nil {
 		fmt.Fprintf(os.Stderr, "caulk: %s.\n", p.Slow)
 		return

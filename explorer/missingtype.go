@@ -7,7 +7,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/sys/sweeps"
+	"github.com/caulk-go/caulk/internal/sys/warning"
 )
 
 // A property for a type that no agent has checks nothing. The report says so, but a search can take
@@ -29,7 +29,7 @@ func warnOfMissingTypes(ctx context.Context, s *search.Search) {
 	}
 	s.Checker.OnMissingType = func(property, cause string) {
 		if _, isRepeated := warned.LoadOrStore(property, true); !isRepeated {
-			sweeps.Say(ctx, printable.Line(fmt.Sprintf("the property %q looks for agents that do not exist (%s); the search goes on", property, cause)))
+			warning.Say(ctx, printable.Line(fmt.Sprintf("the property %q looks for agents that do not exist (%s); the search goes on", property, cause)))
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/sys/sweeps"
+	"github.com/caulk-go/caulk/internal/sys/warning"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -23,7 +23,7 @@ func TestAMissingTypeIsNamedOnce(t *testing.T) {
 	} {
 		for _, o := range []explorer.Options{{}, {Effort: 1}} {
 			var warnings []string
-			ctx := sweeps.WithOutput(t.Context(), func(clause string) {
+			ctx := warning.WithOutput(t.Context(), func(clause string) {
 				if strings.HasPrefix(clause, `the property "p"`) {
 					warnings = append(warnings, clause)
 				}
@@ -46,7 +46,7 @@ func TestAMissingTypeIsNamedWhenTheSearchBegins(t *testing.T) {
 	for _, o := range []explorer.Options{{MaxStates: 100_000}, {Effort: 1}} {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		ctx = sweeps.WithOutput(ctx, func(string) { cancel() })
+		ctx = warning.WithOutput(ctx, func(string) { cancel() })
 		r, err := explorer.Explore(ctx, endless(spending(always(hasNo[*purse]))), o)
 		if err != nil {
 			t.Fatal(err)

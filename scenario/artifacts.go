@@ -108,7 +108,7 @@ func artifacts(stored, name string, of searched, failure string) (map[string][]b
 	const longestTitle = 200
 	sys, r := of.sys, of.report
 	title := printable.Line(printable.Shorten(name, longestTitle))
-	text := title + "\n" + strings.TrimSpace(printable.Lines(of.text()+failure)) + "\n"
+	text := title + "\n" + strings.TrimSpace(printable.Lines(of.wholeText()+failure)) + "\n"
 	files := map[string][]byte{outcome.ReportFile: []byte(text)}
 	if r == nil {
 		return files, nil

@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/harness/source"
+	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/sys/shell"
 	"github.com/caulk-go/caulk/model"
@@ -112,12 +113,27 @@ func caulkLine(words ...string) string {
 // Each command names the test, because nothing else is known to make its system. The test can have
 // changed any part of what an algorithm has made, and no program need have that algorithm.
 func commands(t testing.TB, variant string, r *explorer.Report, given givenFlags) string {
+	if !testflag.WantsDetails() {
+		return reproducing(t, given.ofTest...) + "\n" + furtherFlags(r)
+	}
 	return reproducing(t, given.ofTest...) + "\n" + drawing(nameOf(t)+variant, r, given.ofCaulk...)
 }
 
 // commandsOfTwins is commands for both twins.
 func commandsOfTwins(t testing.TB, r *explorer.TwinsReport) string {
+	if !testflag.WantsDetails() {
+		return reproducing(t) + "\n" + furtherFlags(r.Broken)
+	}
 	return reproducing(t) + "\nThe broken twin. " + drawing(nameOf(t)+brokenVariant, r.Broken) + "\nThe fixed twin. " + drawing(nameOf(t), r.Fixed)
+}
+
+// furtherFlags names the flags with which a failed test shows more. The report can be nil.
+func furtherFlags(r *explorer.Report) string {
+	const details = "For more, and for the commands that draw and debug it, add -" + testflag.DetailsFlag + "."
+	if r == nil || r.Violation == nil || outcome.IsWanted() {
+		return details
+	}
+	return "For a page on which to step through the path, add -artifacts.\n" + details
 }
 
 // reproducing returns the lines that say how to run a test again, with some flags that need no quotes.

@@ -108,7 +108,7 @@ TestBig: "one leader" is violated; the path follows when the search has ended, o
 
 func TestProgressCountsInEfforts(t *testing.T) {
 	got := progressText(explorer.Progress{Step: "hunting", Spent: 0.3, EffortSpent: 0.9, Elapsed: time.Minute})
-	if want := "still searching after 1m0s: 90% of the effort, hunting"; got != want {
+	if want := "still searching after 1m0s: 90% of the effort"; got != want {
 		t.Errorf("%q, not %q", got, want)
 	}
 }

@@ -56,6 +56,7 @@ func TestFlagsApplyOnlyToDeepSearches(t *testing.T) {
 }
 
 func TestTheCommandsOfAFailureHaveTheGivenFlags(t *testing.T) {
+	withDetails(t)
 	giveFlags(t, "-caulk.effort=8", "-caulk.seed=7")
 	sys := model.System{
 		Agents:     []model.Node{model.Of(counter{})},

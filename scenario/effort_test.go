@@ -54,6 +54,7 @@ func TestWantsOfALargeSystem(t *testing.T) {
 }
 
 func TestASampleMustTestItsProperties(t *testing.T) {
+	withDetails(t)
 	fine := func(model.View) error { return nil }
 	never := func(model.View) bool { return false }
 	always, unreached := model.Always("always", fine), model.Sometimes("unreached", never)

@@ -61,10 +61,10 @@ func withProgress(o explorer.Options, w io.Writer, test string) explorer.Options
 func progressText(p explorer.Progress) string {
 	text := fmt.Sprintf("still searching after %s: ", p.Elapsed.Round(time.Second))
 	if p.Step != "" {
-		return text + fmt.Sprintf("%.0f%% of the effort, %s", 100*p.EffortSpent, wording.Step(p))
+		return text + wording.EffortProgress(p)
 	}
 	if p.IsCheckingLiveness {
-		return text + wording.Step(p) + " in " + printable.Plural(p.States, "state")
+		return text + "checking liveness in " + printable.Plural(p.States, "state")
 	}
 	return text + fmt.Sprintf("%s, to a depth of %s", printable.Plural(p.States, "state"), printable.Plural(int64(p.Depth), "move"))
 }

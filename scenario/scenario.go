@@ -154,11 +154,15 @@ type Want struct {
 // expects. If a case without a limit of its own turns out to be endless, it goes on as an effort; see
 // explorer.IfEndless. If that decides too little, a case that needs a complete search fails at once, with the cause.
 //
+// The log of a case has the verdict, what it covers, each caveat, and one next step. The flag
+// -caulk.details adds the result of each property, further steps, and the commands that draw and debug a failure.
+//
 // A search that takes long writes to standard error: its progress, a violation as soon as it is found, what keeps
 // growing in its states, and whether an effort will take several times its usual time. The first SIGINT that is not
 // ignored fails the cases that run or wait, each with what it knows. The other tests go on, and a second SIGINT has its usual effect.
 func Run(t *testing.T, cases []Case) {
 	t.Helper()
+	impossible := watchImpossiblePairs(t)
 	for _, c := range cases {
 		c, notes, err := c.made()
 		name := c.Name
@@ -167,6 +171,7 @@ func Run(t *testing.T, cases []Case) {
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Helper()
+			defer impossible.noteResult(t)
 			c.Options.Aim = aimOf(c)
 			c.Options = withFlags(c.Options)
 			_, isCommand := selected(t)
@@ -182,7 +187,7 @@ func Run(t *testing.T, cases []Case) {
 			finish := outcome.Begin(t, nameOf(t), 1)
 			failure := inParallel(t, func(interrupt context.Context) string {
 				t.Helper()
-				return check(withChildren(interrupt, t), t, c, timeLeft(t), notes...)
+				return check(withChildren(impossible.listen(interrupt), t), t, c, timeLeft(t), notes...)
 			})
 			finish(nil)
 			if failure != "" {

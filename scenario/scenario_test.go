@@ -141,9 +141,19 @@ func TestFailing(t *testing.T) {
 	})
 }
 
+func TestAFailureNamesTheFlagsThatShowMore(t *testing.T) {
+	failure := check(t.Context(), t, Case{System: elect(2), Want: Want{Verdict: explorer.Holds}}, 0)
+	for _, want := range []string{"To reproduce it:\n    go test ", "add -caulk.details."} {
+		wantFailure(t, "a violation", failure, want)
+	}
+	if strings.Contains(failure, "caulk explore") {
+		t.Errorf("the failure has the commands of -caulk.details:\n%s", failure)
+	}
+}
+
 // TestFailure checks the output of go test for a table in which one case passes.
 func TestFailure(t *testing.T) {
-	cmd := exec.Command(os.Args[0], "-test.run=^TestFailing$", "-test.v", "-test.parallel=1") // or the lines of cases can mix
+	cmd := exec.Command(os.Args[0], "-test.run=^TestFailing$", "-test.v", "-test.parallel=1", "-caulk.details") // or the lines of cases can mix
 	cmd.Env = append(os.Environ(), failing+"=yes")
 	out, err := cmd.CombinedOutput()
 	said := strings.ReplaceAll(string(out), "\u00a0", " ")

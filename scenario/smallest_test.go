@@ -127,6 +127,7 @@ func wantOneStep(t *testing.T, failure string) {
 }
 
 func TestFailingTwinsShowWhatTheyKnow(t *testing.T) {
+	withDetails(t)
 	ofUser := model.Config{Agents: 2, Params: map[string]int{"colour": 7}}
 	forCaveat := onStairs(t, model.Config{}, upToStep(2))
 	forCaveat.Strict = true

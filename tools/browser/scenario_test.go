@@ -59,7 +59,7 @@ func TestFromAFailingScenario(t *testing.T) {
 	if modules := regexp.MustCompile(`\S+ v\d`).FindAll(before, -1); len(modules) != 2 {
 		t.Errorf("the module needs more than caulk and emicklei/dot:\n%s", before)
 	}
-	out, _ := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-artifacts").CombinedOutput()
+	out, _ := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-artifacts", "-caulk.details").CombinedOutput()
 	printed := regexp.MustCompile(`(?s)till_test.go:\d+: violated.*\n +(caulk explore .* --sequence (\S+))\n +caulk serve (\S+)\n.*The folder (\S+) has path.dot`).FindStringSubmatch(string(out))
 	if printed == nil {
 		t.Fatalf("the failure lacks its commands or its files:\n%s", out)

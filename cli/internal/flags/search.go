@@ -56,7 +56,7 @@ func Order() []command.Flag {
 
 // Effort returns the flag that limits the work of a search.
 func Effort() command.Flag {
-	return command.Flag{Name: "effort", Category: searchCategory, Value: "N", Doc: "get the best answer for this amount of work, of which 1 takes about 30 s; the report is the same on every machine (default: search until all is explored)", Brief: "limit the work of a large search; 1 takes about 30 s"}
+	return command.Flag{Name: "effort", Category: searchCategory, Value: "N", Doc: "get the best answer for this amount of work, of which 1 takes 5 to 30 s of CPU time; the report is the same on every machine (default: search until all is explored)", Brief: "limit the work of a large search; 1 takes 5 to 30 s of CPU time"}
 }
 
 // Aim returns the flag that says which verdict an effort should favour.

@@ -216,7 +216,7 @@ func TestExploredText(t *testing.T) {
 		"explored depth first, to a depth of 2 moves":                {Search: "dfs", Depth: 2},
 		"seen on 1,200 random walks, seed 7, to a depth of 30 moves": {Search: "random", Depth: 30, Walks: new(int64(1200)), Seed: new(uint64(7))},
 	} {
-		if got := exploredText(&r, true); got != want {
+		if got := exploredText(&r); got != want {
 			t.Errorf("%q, not %q", got, want)
 		}
 	}
@@ -305,16 +305,22 @@ func TestProgress(t *testing.T) {
 }
 
 func TestProgressOfAnEffort(t *testing.T) {
-	got := Progress(explorer.Progress{Step: "hunting", Spent: 0.5, EffortSpent: 1.5, States: 7, Elapsed: 2 * time.Second})
-	if want := "2s: 150% of the effort, hunting, 7 states, 0 kB"; got != want {
-		t.Errorf("%q, not %q", got, want)
+	for spent, want := range map[float64]string{
+		0.5: "2s: 50% of the effort, 0 kB",
+		1:   "2s: 100% of the effort, 0 kB",
+		1.5: "2s: going on beyond the planned effort, 0 kB",
+	} {
+		got := Progress(explorer.Progress{Step: "hunting", Spent: spent / 3, EffortSpent: spent, States: 7, Elapsed: 2 * time.Second})
+		if got != want {
+			t.Errorf("%q, not %q", got, want)
+		}
 	}
 }
 
 func TestProgressOfLiveness(t *testing.T) {
 	for step, want := range map[string]string{
 		"":              "2s: checking liveness in 7 states, 0 kB",
-		"breadth first": "2s: 0% of the effort, breadth first, checking liveness, 7 states, 0 kB",
+		"breadth first": "2s: 0% of the effort, checking liveness, 0 kB",
 	} {
 		got := Progress(explorer.Progress{Step: step, States: 7, Elapsed: 2 * time.Second, IsCheckingLiveness: true})
 		if got != want {

@@ -14,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 )
@@ -24,25 +25,26 @@ const NoPanic = audit.NoPanic
 // WriteSearch writes the readable report of a search. The verdict is its last line, where a terminal or tail shows it. A violation
 // also comes first, with its reason.
 func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, commands Commands) {
-	result := wording.Of(r, wording.Reader{IsVerbose: p.Verbose, Further: commands.Next, Explore: commands.Explore, Twin: commands.Twin})
+	isShort := !p.Verbose && !servicetest.IsSetting(r.Setting)
+	result := wording.Of(r, wording.Reader{IsVerbose: p.Verbose, IsShort: isShort, Further: commands.Next, Explore: commands.Explore, Twin: commands.Twin})
 	violated := r.Violation != nil
 	if violated {
 		writeHeadline(p, r.Verdict, result.Headline)
 		writeViolation(p, r.Violation, sys)
 	}
 	p.Line("%s", p.Paint(terminal.Bold, describe(sys)))
-	if violated && !p.Verbose {
-		how := plural(r.States, "state") + ", " + exploredText(r, false)
-		if r.Effort != nil {
-			how = fmt.Sprintf("found with %s of an effort of %d", percent(r.Effort.Spent), r.Effort.Amount)
-		}
-		p.Line("%s; more with --verbose", how)
+	switch {
+	case violated && !p.Verbose:
+		p.Line("%s; more with --verbose", extentText(r))
 		for _, q := range r.Properties {
 			if q.Name != r.Violation.Property && fails(q) {
 				p.Line("%s: %s", printable.Line(q.Name), p.Paint(terminal.Red, string(q.Verdict)))
 			}
 		}
-	} else {
+	case isShort:
+		p.Line("%s; more with --verbose", extentText(r))
+		writeResults(p, r, sys.Properties)
+	default:
 		p.Line("")
 		writeCounts(p, r)
 		writeProperties(p, r, result, sys.Properties)
@@ -63,6 +65,36 @@ func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, comman
 		p.Line("%s", p.Paint(terminal.Red, commands.StrictFailure))
 	}
 	writeHeadline(p, r.Verdict, result.Brief)
+}
+
+// extentText says in one clause how much was searched.
+func extentText(r *explorer.Report) string {
+	switch {
+	case r.Effort == nil:
+		return plural(r.States, "state") + ", " + exploredText(r)
+	case r.Violation != nil:
+		return fmt.Sprintf("found with %s of an effort of %d", percent(r.Effort.Spent), r.Effort.Amount)
+	case r.Effort.Proved != nil && r.Complete:
+		return "proved in " + sizeOfProof(r)
+	case r.Complete:
+		return plural(r.States, "state") + ", " + exploredText(r)
+	}
+	return fmt.Sprintf("searched with the seed %d", *cmp.Or(r.Seed, new(uint64)))
+}
+
+// writeResults writes the names of the properties by their results, and the doc of each that fails.
+func writeResults(p *terminal.Page, r *explorer.Report, properties []model.Property) {
+	lines := wording.ByResult(r)
+	if len(lines) > 0 {
+		p.Line("")
+	}
+	writeLines(p, "", lines)
+	for _, q := range r.Properties {
+		doc := docOf(q.Name, properties)
+		if doc != "" && fails(q) {
+			p.Wrap(printable.Line(fmt.Sprintf("Expected of %q: %s", q.Name, doc)), 0)
+		}
+	}
 }
 
 // writeViolation writes what was expected, and the path to a violation.
@@ -133,7 +165,7 @@ func writeCounts(p *terminal.Page, r *explorer.Report) {
 			rows = append(rows, []string{terminal.Pad(name, len("inconsistent")), count, p.Paint(terminal.Faint, note)})
 		}
 	}
-	add("states", grouped(r.States), exploredText(r, p.Verbose))
+	add("states", grouped(r.States), exploredText(r))
 	add("transitions", grouped(r.Transitions), deliveries)
 	add("halted", grouped(r.Halted), halted)
 	add("inconsistent", grouped(r.Inconsistent), "in which a property fails")
@@ -151,13 +183,10 @@ func isSymbolic(r *explorer.Report) bool {
 func hasUncountedStates(r *explorer.Report) bool { return isSymbolic(r) && r.States >= 1<<62 }
 
 // exploredText describes the order and the extent of the search.
-func exploredText(r *explorer.Report, isVerbose bool) string {
-	isOfProof := r.Effort != nil && r.Effort.Proved != nil && r.Complete
+func exploredText(r *explorer.Report) string {
 	switch {
 	case hasUncountedStates(r):
 		return "or more, in the proof"
-	case isOfProof && !isVerbose:
-		return "in the proof; more with --verbose"
 	case isSymbolic(r):
 		return "explored as a decision diagram, without those that others cover"
 	}
@@ -279,14 +308,14 @@ func writeMissing(p *terminal.Page, title string, items []string) {
 
 // Progress describes a running search in one line.
 func Progress(p explorer.Progress) string {
-	if p.Left > 0 { // the rounds have no common count of states or memory
-		return fmt.Sprintf("%s: %s of the effort, %s", p.Elapsed.Round(time.Second), percent(p.EffortSpent), wording.Step(p))
+	if p.Left > 0 { // the rounds have no common count of memory
+		return fmt.Sprintf("%s: %s", p.Elapsed.Round(time.Second), wording.EffortProgress(p))
 	}
 	if p.Step != "" {
-		return fmt.Sprintf("%s: %s of the effort, %s, %s, %s", p.Elapsed.Round(time.Second), percent(p.EffortSpent), wording.Step(p), plural(p.States, "state"), wording.Bytes(p.Memory))
+		return fmt.Sprintf("%s: %s, %s", p.Elapsed.Round(time.Second), wording.EffortProgress(p), wording.Bytes(p.Memory))
 	}
 	if p.IsCheckingLiveness {
-		return fmt.Sprintf("%s: %s in %s, %s", p.Elapsed.Round(time.Second), wording.Step(p), plural(p.States, "state"), wording.Bytes(p.Memory))
+		return fmt.Sprintf("%s: checking liveness in %s, %s", p.Elapsed.Round(time.Second), plural(p.States, "state"), wording.Bytes(p.Memory))
 	}
 	speed := int64(float64(p.States) / p.Elapsed.Seconds())
 	return fmt.Sprintf("%s: %s states, %s/s, depth %d, frontier %s, %s",

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -117,9 +118,33 @@ func TestTranscripts(t *testing.T) {
 			if last := lines[len(lines)-1]; !strings.HasPrefix(last, string(r.Verdict)) {
 				t.Errorf("the last line is not the verdict: %s", last)
 			}
-			compareRecorded(t, r, page.String())
-			compareWithFile(t, filepath.Join("testdata", "transcripts", name+".txt"), "-- the command --\n"+page.String()+"\n-- a test --\n"+wording.TestLog(r, &sys))
+			verbose := &terminal.Page{Verbose: true}
+			WriteSearch(verbose, r, &sys, commands)
+			compareRecorded(t, r, page.String()+verbose.String())
+			wantAllLimits(t, r, page.String())
+			text := "-- the command --\n" + page.String() + "\n-- a test --\n" + wording.TestLog(r, &sys, wording.Twin{}, false)
+			if r.Violation == nil {
+				text += "\n-- with --verbose --\n" + verbose.String() + "\n-- with -caulk.details --\n" + wording.TestLog(r, &sys, wording.Twin{}, true)
+			}
+			compareWithFile(t, filepath.Join("testdata", "transcripts", name+".txt"), text)
 		})
+	}
+}
+
+// wantAllLimits checks that a short report has everything without which its verdict would say too much.
+func wantAllLimits(t *testing.T, r *explorer.Report, said string) {
+	t.Helper()
+	whole := words(r)
+	wanted := slices.Concat(whole.Limits, whole.Premises, whole.Caveats, whole.Notes)
+	if r.Violation == nil {
+		for _, p := range r.Properties {
+			wanted = append(wanted, strconv.Quote(p.Name))
+		}
+	}
+	for _, text := range wanted {
+		if !strings.Contains(printable.Squeeze(said), printable.Squeeze(text)) {
+			t.Errorf("the short report lacks: %s", text)
+		}
 	}
 }
 

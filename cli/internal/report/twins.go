@@ -17,7 +17,7 @@ func WriteTwins(p *terminal.Page, r *explorer.TwinsReport, broken, fixed *model.
 		writeRun(p, v, broken)
 		p.Line("")
 	}
-	ofBroken := wording.Of(r.Broken, wording.Reader{Twin: commands.Twin})
+	ofBroken := wording.Of(r.Broken, wording.Reader{IsShort: !p.Verbose, Twin: commands.Twin})
 	writeGrounds(p, ofBroken)
 	writeHeadline(p, r.Broken.Verdict, ofBroken.Headline)
 	if r.Fixed != nil {

@@ -39,6 +39,7 @@ var inward = []string{
 	"internal/sys/children",
 	"internal/sys/strict",
 	"internal/sys/sweeps",
+	"internal/sys/warning",
 	"internal/call",
 	"live",
 	"linear",
@@ -184,7 +185,7 @@ var importsOnly = map[string][]string{
 
 	"runner": {"model", "internal/agent/audit", "internal/printable", "internal/sys/hostname", "internal/sys/shell", "internal/agent/smaller", "internal/call", "internal/values/canonical", "internal/agent/machine", "internal/agent/unchecked", "internal/values/patch", "internal/sys/wholefile", "internal/textfile", "trace"},
 	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/agent/renamed", "internal/agent/rolling", "internal/show/timeouts", "internal/agent/smaller", "internal/harness/debug", "internal/harness/recheck", "explorer", "internal/show/caveats", "internal/show/knob", "internal/show/wording", "internal/show/digraph", "internal/show/reported", "internal/harness/outcome",
-		"internal/servicetest", "internal/harness/source", "internal/show/steps", "internal/show/chart", "internal/show/viewer", "internal/sys/wholefile", "internal/sys/shell", "internal/sys/sweeps", "internal/show/digraph",
+		"internal/servicetest", "internal/harness/source", "internal/show/steps", "internal/show/chart", "internal/show/viewer", "internal/sys/wholefile", "internal/sys/shell", "internal/sys/sweeps", "internal/sys/warning", "internal/show/digraph",
 		"internal/harness/testflag", "internal/sys/children"},
 	"graphviz": {"explorer", "internal/show/digraph", "internal/show/layout", "internal/show/raster"},
 

@@ -120,7 +120,7 @@ func (c Call) report(r Result) error {
 	c.Helper()
 	whole := strings.Join(slices.Concat(r.Verdict, r.Details), "\n")
 	text, summary := whole, r.Verdict
-	if len(r.Brief) > 0 && testflag.Flag(testflag.DetailsFlag) != "true" {
+	if len(r.Brief) > 0 && !testflag.WantsDetails() {
 		text, summary = strings.Join(r.Brief, "\n"), r.Brief
 	}
 	if r.Passes {

@@ -28,7 +28,7 @@ var _ = func() bool {
 		flag.Bool(KeepFlag, false, "write the path of a failure to testdata/caulk, where later runs try it first")
 		flag.Int(EffortFlag, 0, "the `amount` of work for each test of a service, a cluster or a node, and for each case with AimAtDeepBugs, in place of its Effort: 1 takes about 30 s")
 		flag.Uint64(SeedFlag, 0, "the `seed` of random executions")
-		flag.Bool(DetailsFlag, false, "print the whole verdict of a service that passes, and the calls that it has reached")
+		flag.Bool(DetailsFlag, false, "print the whole report of a scenario; for a service that passes, print its whole verdict and the calls that it has reached")
 		os.Args = joinFlags(os.Args)
 	}
 	return true
@@ -66,6 +66,9 @@ func Effort(own int) int {
 	}
 	return effort
 }
+
+// WantsDetails reports whether DetailsFlag is set.
+func WantsDetails() bool { return Flag(DetailsFlag) == "true" }
 
 // Seed returns the value of SeedFlag.
 func Seed() uint64 {

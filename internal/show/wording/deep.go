@@ -12,7 +12,8 @@ import (
 const nightlyEffort = 16
 
 // stepToDeepBugs returns the next step after a whole sample without a violation, or "" if the reader
-// wants a proof. A step towards a proof can follow, because its command must end the line.
+// wants a proof. A step towards a proof can follow, because its command must end the line. A short
+// report has only one of the two steps.
 func stepToDeepBugs(r *explorer.Report, reader Reader) string {
 	e := r.Effort
 	isSample := r.Verdict == explorer.Incomplete && e != nil && r.EndedBy().Name == explorer.BoundEffort
@@ -28,10 +29,26 @@ func stepToDeepBugs(r *explorer.Report, reader Reader) string {
 		step = fmt.Sprintf("to look for deeper bugs, add a nightly case with Effort: %d and Aim: explorer.AimAtDeepBugs", amount)
 	}
 	switch toProof := remedy(r, reader); {
+	case reader.IsShort && prefersProof(e):
+		return ""
+	case reader.IsShort:
+		return step
 	case strings.HasPrefix(toProof, noHope), strings.HasPrefix(toProof, noForecast): // these do not name their purpose
 		return step + "; for a proof, " + toProof
 	case toProof != "":
 		return step + "; " + toProof
 	}
 	return step
+}
+
+// prefersProof reports whether the step towards a proof is worth more than a search for deep bugs.
+// Endless growth is usually a mistake in the model. A forecast is of less use to a user who has asked
+// only for a search for bugs.
+func prefersProof(e *explorer.Effort) bool {
+	if e.Remedy == nil {
+		return false
+	}
+	isEndless := e.Remedy.Growing != "" || e.Remedy.PilesUp
+	hasNoAim := e.Aim == ""
+	return isEndless || (hasNoAim && e.Remedy.Forecast != nil)
 }

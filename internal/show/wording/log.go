@@ -23,23 +23,28 @@ func (twin Twin) OfTest(r *explorer.Report) Result {
 }
 
 // TestLog returns the lines that a test shows of a report, with the path to its violation or its stalls. It is empty without a report.
-func TestLog(r *explorer.Report, sys *model.System) string { return Twin{}.TestLog(r, sys) }
-
-// TestLog is the function TestLog for the report of a twin.
-func (twin Twin) TestLog(r *explorer.Report, sys *model.System) string {
+// The twin is zero for a single system. The log is short unless hasDetails is set.
+func TestLog(r *explorer.Report, sys *model.System, twin Twin, hasDetails bool) string {
 	if r == nil {
 		return ""
 	}
-	result := twin.OfTest(r)
+	result := Of(r, Reader{Reader: knob.Test, Twin: twin, IsShort: !hasDetails, IsVerbose: hasDetails})
 	lines := []string{result.Headline}
 	if r.Violation != nil {
 		lines = append(lines, pathLines(r, sys)...)
 	}
-	lines = append(lines, result.Grounds()...)
-	if r.Effort != nil && r.Violation == nil {
+	listsProperties := r.Effort != nil && r.Violation == nil
+	lines = slices.Concat(lines, result.Limits, result.Premises)
+	if listsProperties && !hasDetails {
+		lines = append(lines, ByResult(r)...)
+	}
+	lines = slices.Concat(lines, result.Open, result.Caveats, result.Next)
+	if listsProperties && hasDetails {
 		for _, p := range result.Properties {
 			lines = append(lines, fmt.Sprintf("%s: %s; %s", p.Name, p.Verdict, p.Remark))
 		}
+	}
+	if listsProperties {
 		for _, s := range r.Effort.Stalls {
 			before, after := Stall(s)
 			lines = slices.Concat(lines, []string{before}, walk.Along(sys, s.Start, trace.Path{Steps: s.Path}, "").Text(0), after)

@@ -12,16 +12,18 @@ func BrokenTwin(v *explorer.Violation) string {
 	return fmt.Sprintf("the broken twin violates %q after %s; the search of the fixed twin begins", v.Property, plural(v.Moves, "move"))
 }
 
-// Step says what a running search is doing. It is empty while one without an effort explores
-// states.
-func Step(p explorer.Progress) string {
+// EffortProgress says how far a running effort has got. An aim can extend an effort, and nobody knows
+// in advance by how much, so the extension has no percentage.
+func EffortProgress(p explorer.Progress) string {
+	text := fmt.Sprintf("%.0f%% of the effort", 100*p.EffortSpent)
+	if p.EffortSpent > 1 {
+		text = "going on beyond the planned effort"
+	}
 	switch {
 	case p.Left > 0:
-		return p.Step + ", about " + pace.Words(p.Left) + " left"
-	case !p.IsCheckingLiveness:
-		return p.Step
-	case p.Step == "":
-		return "checking liveness"
+		return text + ", about " + pace.Words(p.Left) + " left"
+	case p.IsCheckingLiveness: // meanwhile, the percentage may stand still
+		return text + ", checking liveness"
 	}
-	return p.Step + ", checking liveness"
+	return text
 }

@@ -35,6 +35,55 @@ func property(r *explorer.Report, p explorer.PropertyReport) Property {
 	return Property{Name: printable.Line(p.Name), Kind: p.Kind, Verdict: p.Verdict, Remark: printable.Line(remark)}
 }
 
+// ByResult returns a line for each result that properties have, with the names of these properties.
+// No line begins with a verdict, so that none can be taken for the verdict of the report.
+func ByResult(r *explorer.Report) (lines []string) {
+	var labels []string
+	names := map[string][]string{}
+	for _, p := range r.Properties {
+		label := resultLabel(r, p)
+		if label != "" && names[label] == nil {
+			labels = append(labels, label)
+		}
+		names[label] = append(names[label], p.Name)
+	}
+	for _, label := range labels {
+		lines = append(lines, printable.Line(label+": "+quoted(names[label], "and")))
+	}
+	return lines
+}
+
+// resultLabel returns the label of a property in ByResult. It returns "" if the headline or the
+// grounds already name the property with its result.
+func resultLabel(r *explorer.Report, p explorer.PropertyReport) string {
+	e := cmp.Or(r.Effort, &explorer.Effort{})
+	isProvedByEffort := slices.Contains(e.Proved, p.Name)
+	walks, isCounted := e.WalksReaching[p.Name]
+	switch {
+	case slices.Contains(caveats.Unrepeated(r), p.Name):
+		return ""
+	case p.Verdict == explorer.NotReached:
+		return "cannot be reached"
+	case p.Verdict == explorer.Violated:
+		return "fails"
+	case p.Verdict == explorer.Holds && isSometimes(p) && isCounted && 10*walks < e.SampledWalks:
+		return "reached, but by less than 10% of the sampled runs"
+	case p.Verdict == explorer.Holds && isSometimes(p):
+		return "reached"
+	case p.Verdict == explorer.Untested, p.Tested == 0 && !isProvedByEffort:
+		return NeverTested
+	case isProvedByEffort && (r.Verdict == explorer.Incomplete || r.Verdict == explorer.Violated):
+		return ""
+	case p.Verdict == explorer.Holds:
+		return "proved"
+	case p.WhyOpen != "" && explainsOpen(r):
+		return ""
+	case isSometimes(p):
+		return "not reached so far"
+	}
+	return "not proved"
+}
+
 func tested(p explorer.PropertyReport) string {
 	switch {
 	case p.Tested == 0:

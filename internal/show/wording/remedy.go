@@ -60,9 +60,9 @@ func forecast(found *explorer.Remedy) string {
 		proof = "a proof with " + printable.Line(smaller.Setting(found.Lowered).String())
 	}
 	if found.Forecast.Effort == 1 { // the lowest amount also stands for a fraction
-		return fmt.Sprintf("%s may fit into 1 effort, and needs at least %s", proof, Bytes(found.Forecast.MemoryBytes))
+		return fmt.Sprintf("%s may fit into an effort of 1, and needs at least %s", proof, Bytes(found.Forecast.MemoryBytes))
 	}
-	return fmt.Sprintf("%s needs at least %s and %s", proof, plural(found.Forecast.Effort, "effort"), Bytes(found.Forecast.MemoryBytes))
+	return fmt.Sprintf("%s needs an effort of at least %d, and at least %s", proof, found.Forecast.Effort, Bytes(found.Forecast.MemoryBytes))
 }
 
 // proveLowered says how to give a whole effort to the setting of a remedy.

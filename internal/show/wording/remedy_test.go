@@ -28,7 +28,7 @@ func TestAStepNamesThePropertiesThatItsCommandLacks(t *testing.T) {
 
 func TestAForecastOfAFractionClaimsNoWholeEffort(t *testing.T) {
 	got := forecast(&explorer.Remedy{Forecast: &explorer.Forecast{Effort: 1, MemoryBytes: 95_000_000}})
-	if want := "the whole proof may fit into 1 effort, and needs at least 95 MB"; got != want {
+	if want := "the whole proof may fit into an effort of 1, and needs at least 95 MB"; got != want {
 		t.Errorf("the forecast is %q", got)
 	}
 }

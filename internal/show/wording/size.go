@@ -14,8 +14,9 @@ import (
 
 // This file says how far an effort without a proof has got, and why it has got no further.
 
-// size returns the lines about the largest proved settings, and the highest factors.
-func size(r *explorer.Report) (lines []string) {
+// size returns the lines about the largest proved settings, and the highest factors. A short report
+// has no factors. After the best proof of a property, it has only proofs that need no remark.
+func size(r *explorer.Report, reader Reader) (lines []string) {
 	if r.Verdict != explorer.Incomplete {
 		return nil
 	}
@@ -24,12 +25,18 @@ func size(r *explorer.Report) (lines []string) {
 		if p.Verdict != explorer.Incomplete {
 			continue
 		}
-		for _, s := range proofs(r.Effort, p.Name, mostSettings) {
+		for i, s := range proofs(r.Effort, p.Name, mostSettings) {
+			if reader.IsShort && i > 0 && lacking(s) != "" {
+				continue
+			}
 			line := printable.Line(provedWith(r, s))
 			if len(lines) < mostSettings && !slices.Contains(lines, line) {
 				lines = append(lines, line)
 			}
 		}
+	}
+	if reader.IsShort {
+		return lines
 	}
 	var clauses []string
 	for _, f := range r.Effort.Factors[:min(len(r.Effort.Factors), mostFactors)] {

@@ -20,6 +20,10 @@ type Reader struct {
 	knob.Reader
 	IsVerbose bool // it also wants to know how a proof was made, and each usual assumption
 
+	// IsShort leaves out what only explains a verdict, and all next steps but one. It is for readers
+	// who can ask for the rest. Every caveat, assumption and limit stays.
+	IsShort bool
+
 	Further string                       // the command line that searches further, or ""
 	Explore func(flags ...string) string // returns the command line that searches another setting, or ""; it can be nil
 
@@ -105,9 +109,14 @@ func mayHaveShorterPath(r *explorer.Report) bool {
 	return isOtherOrder || r.Effort != nil || v.IsOnlyAsPlainGo
 }
 
+// explainsOpen reports whether Result.Open says why properties have no proof.
+func explainsOpen(r *explorer.Report) bool {
+	return r.Effort != nil && r.Violation == nil && caveats.Unrepeated(r) == nil
+}
+
 // open returns Result.Open.
 func open(r *explorer.Report, reader Reader) (lines []string) {
-	if r.Effort == nil || r.Violation != nil || caveats.Unrepeated(r) != nil {
+	if !explainsOpen(r) {
 		return nil
 	}
 	var reasons []string
@@ -128,7 +137,7 @@ func open(r *explorer.Report, reader Reader) (lines []string) {
 		}
 		lines = append(lines, printable.Line(text))
 	}
-	return append(lines, size(r)...)
+	return append(lines, size(r, reader)...)
 }
 
 // FurtherEffort returns the effort to try after one that has not decided.

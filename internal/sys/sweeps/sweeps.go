@@ -1,6 +1,6 @@
 // Package sweeps protects the user from the calls of a sweep, whose pairs of a state and a message
-// need not occur in any run. It warns once in a process, and ends the sweeps of a test after a call
-// that hangs. One test can make several searches, so a context carries what they share.
+// need not occur in any run. It tells a listener when they begin, and ends the sweeps of a test after
+// a call that hangs. One test can make several searches, so a context carries what they share.
 //
 // A proof in which receivers skip messages makes such calls, too, and counts as a sweep here.
 package sweeps
@@ -8,7 +8,6 @@ package sweeps
 import (
 	"context"
 	"fmt"
-	"os"
 	"sync"
 	"sync/atomic"
 
@@ -24,34 +23,25 @@ const (
 	Skipping Prover = "skipping messages"
 )
 
-const warning = "a proof also tries impossible pairs of a state and a message; for these, a handler may only panic or return"
-
-// announced is shared by all searches, as standard error is.
-var announced sync.Once
+// Warning is for a user whose handler may have reacted to such a call in another way.
+const Warning = "a proof also tries impossible pairs of a state and a message; for these, a handler may only panic or return"
 
 type (
-	outputKey struct{}
-	hangKey   struct{}
+	listenerKey struct{}
+	hangKey     struct{}
 )
 
-// WithOutput returns a context in which Announce and Say call a function, and do not write to
-// standard error.
-func WithOutput(ctx context.Context, say func(clause string)) context.Context {
-	return context.WithValue(ctx, outputKey{}, say)
+// WithListener returns a context in which the first Announce calls a function.
+func WithListener(ctx context.Context, listener func()) context.Context {
+	return context.WithValue(ctx, listenerKey{}, sync.OnceFunc(listener))
 }
 
-// Announce must be called before each sweep. The first call in a process writes a warning.
+// Announce must be called before each sweep. Without a listener, it does nothing.
 func Announce(ctx context.Context) {
-	announced.Do(func() { Say(ctx, warning) })
-}
-
-// Say writes a warning of a running search to the output of a context; see WithOutput.
-func Say(ctx context.Context, clause string) {
-	if say, isRedirected := ctx.Value(outputKey{}).(func(string)); isRedirected {
-		say(clause)
-		return
+	listener, exists := ctx.Value(listenerKey{}).(func())
+	if exists {
+		listener()
 	}
-	fmt.Fprintf(os.Stderr, "caulk: %s.\n", clause)
 }
 
 // Scope returns a context whose sweeps end together. Within a scope, it returns the context itself.

@@ -3,18 +3,18 @@ package sweeps
 import (
 	"errors"
 	"strings"
-	"sync"
 	"testing"
 )
 
 func TestOnlyTheFirstSweepIsAnnounced(t *testing.T) {
-	announced = sync.Once{}
-	var said []string
+	Announce(t.Context()) // without a listener
+	calls := 0
+	ctx := WithListener(t.Context(), func() { calls++ })
 	for range 2 {
-		Announce(Scope(WithOutput(t.Context(), func(clause string) { said = append(said, clause) })))
+		Announce(Scope(ctx))
 	}
-	if len(said) != 1 || !strings.Contains(said[0], "may only panic") {
-		t.Errorf("the output is %q", said)
+	if calls != 1 {
+		t.Errorf("the listener is called %d times", calls)
 	}
 }
 
