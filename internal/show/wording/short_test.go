@@ -80,3 +80,18 @@ func TestAShortReportHasOnlyTheBestProofs(t *testing.T) {
 		t.Errorf("all lines are %q, want both proofs and the factor", got)
 	}
 }
+
+func TestAShortConclusionDoesNotRepeatCaveats(t *testing.T) {
+	const doubt = "the settings differ"
+	r := &explorer.TwinsReport{
+		Broken: &explorer.Report{Violation: &explorer.Violation{Property: "safe"}},
+		Fixed:  &explorer.Report{Verdict: explorer.Holds, Caveats: []explorer.Caveat{{Kind: explorer.CaveatOtherSetting, Text: doubt}}},
+		Proof:  &explorer.Proof{Caveats: []string{doubt}},
+	}
+	for isShort, want := range map[bool]string{true: "see the caveats of the fixed twin", false: doubt} {
+		got := Twins(r, Reader{IsShort: isShort})
+		if !strings.HasPrefix(got, `"safe" may be fixed: `) || !strings.HasSuffix(got, "; but "+want) {
+			t.Errorf("the line is %q, want it to end with %q", got, want)
+		}
+	}
+}

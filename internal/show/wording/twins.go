@@ -14,12 +14,12 @@ import (
 
 // Twins says in one line whether a bug is fixed.
 func Twins(r *explorer.TwinsReport, reader Reader) string {
-	return printable.Line(twins(r, printable.Assuming(assumptionsOfFix(r, reader))))
+	return printable.Line(twins(r, reader, printable.Assuming(assumptionsOfFix(r, reader))))
 }
 
 // TwinsLines says whether a bug is fixed, and then has a line for each assumption of the proof.
 func TwinsLines(r *explorer.TwinsReport, reader Reader) []string {
-	lines := []string{printable.Line(twins(r, ""))}
+	lines := []string{printable.Line(twins(r, reader, ""))}
 	for _, a := range assumptionsOfFix(r, reader) {
 		lines = append(lines, printable.Line("assuming: "+a))
 	}
@@ -39,7 +39,8 @@ func assumptionsOfFix(r *explorer.TwinsReport, reader Reader) []string {
 }
 
 // twins says whether a bug is fixed. The clause assuming follows a proof, and can be empty.
-func twins(r *explorer.TwinsReport, assuming string) string {
+// A short line does not repeat caveats, so the report of the fixed twin must stand beside it.
+func twins(r *explorer.TwinsReport, reader Reader, assuming string) string {
 	v := r.Broken.Violation
 	if v == nil {
 		return "nothing is known about a fix, because no path to a violation of the broken twin was found"
@@ -67,7 +68,11 @@ func twins(r *explorer.TwinsReport, assuming string) string {
 	proof := fmt.Sprintf("holds %s, where the broken twin fails after %s%s",
 		where, plural(r.Proof.BrokenMoves, "move"), assuming)
 	if len(r.Proof.Caveats) > 0 {
-		return name + " may be fixed: " + proof + "; but " + printable.Enumerate(r.Proof.Caveats, "and")
+		doubt := printable.Enumerate(r.Proof.Caveats, "and")
+		if reader.IsShort && len(r.Fixed.Caveats) > 0 {
+			doubt = "see the caveats of the fixed twin"
+		}
+		return name + " may be fixed: " + proof + "; but " + doubt
 	}
 	return name + " is fixed" + caveats.Count(r.Fixed.Caveats) + ": " + proof
 }
