@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/sys/warning"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -162,6 +163,7 @@ func prove(ctx context.Context, t *testing.T, c Case, o explorer.Options) (_ *ex
 		Workers: o.Workers, MaxTime: o.MaxTime, MaxMemory: o.MaxMemory, HandlerTime: o.HandlerTime,
 		Symmetry: o.Symmetry, Shift: o.Shift, CheapLabels: true, IfEndless: explorer.TrySetAndStop, Progress: o.Progress,
 	}
+	ctx = warning.WithOutput(ctx, func(string) {}) // a smaller setting can lack a role
 	proof, err := explore(ctx, t, Case{System: sys}, complete)
 	if err == nil && proof.Verdict == explorer.Incomplete && proof.Halted == 0 && hasLateEnds(Case{System: sys}) && ctx.Err() == nil {
 		sys.MaxBehind = new(0) // as in an effort whose proof is too large

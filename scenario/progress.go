@@ -1,14 +1,18 @@
 package scenario
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"os"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/internal/show/wording"
+	"github.com/caulk-go/caulk/internal/sys/warning"
 )
 
 // A long search writes a line after firstProgress. The pauses then double, up to longestPause, so that a log stays short.
@@ -16,6 +20,17 @@ const (
 	firstProgress = 5 * time.Second
 	longestPause  = time.Minute
 )
+
+// withWarnings returns a context whose early warnings name their test. They are about absent roles, so
+// a test that accepts this caveat gets none.
+func withWarnings(ctx context.Context, test string, want Want) context.Context {
+	isAccepted := slices.ContainsFunc(want.Accept, func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatAbsentRole })
+	return warning.WithOutput(ctx, func(clause string) {
+		if !isAccepted {
+			fmt.Fprintf(os.Stderr, "%s: %s.\n", test, clause)
+		}
+	})
+}
 
 // withProgress returns the options with a Progress that writes what the user must know before a search ends. It does not use the
 // test's log, which appears only at the end. A case with a Progress of its own gets only the warning about a slow effort.

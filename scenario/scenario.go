@@ -187,7 +187,8 @@ func Run(t *testing.T, cases []Case) {
 			finish := outcome.Begin(t, nameOf(t), 1)
 			failure := inParallel(t, func(interrupt context.Context) string {
 				t.Helper()
-				return check(withChildren(impossible.listen(interrupt), t), t, c, timeLeft(t), notes...)
+				ctx := withWarnings(impossible.listen(interrupt), t.Name(), c.Want)
+				return check(withChildren(ctx, t), t, c, timeLeft(t), notes...)
 			})
 			finish(nil)
 			if failure != "" {

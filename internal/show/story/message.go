@@ -63,7 +63,8 @@ func (c *census) shorten(text string) string {
 		if cut := printable.Shorten(field, longestMessage); c.cuts[cut] == 1 {
 			fields[i] = cut
 		}
-		if i > 0 && c.fields[field] >= c.texts { // the first field begins with the kind
+		isShared := c.texts > 1 && c.fields[field] >= c.texts
+		if i > 0 && isShared { // the first field begins with the kind
 			shared = append(shared, fields[i])
 		}
 	}

@@ -31,6 +31,10 @@ func TestUndeliveredMessagesKeepTheirDifferences(t *testing.T) {
 			[]string{"Put Term 1, " + peers},
 			[]string{"Put Term 1, " + peers},
 		},
+		"the only text of its kind is whole": {
+			[]string{"Put Term 1, " + peers + ", Version 2, " + note},
+			[]string{"Put Term 1, " + peers + ", Version 2, " + note},
+		},
 		"the longest shared field goes": {
 			[]string{"Put Term 1, " + peers + ", Version 2, " + note, "Put Term 1, " + peers + ", Version 3, " + note},
 			[]string{"Put Term 1, Version 2, " + note + ", …", "Put Term 1, Version 3, " + note + ", …"},

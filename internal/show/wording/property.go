@@ -66,6 +66,8 @@ func resultLabel(r *explorer.Report, p explorer.PropertyReport) string {
 		return "cannot be reached"
 	case p.Verdict == explorer.Violated:
 		return "fails"
+	case p.Verdict == explorer.Holds && isSometimes(p) && isCounted && walks == 0:
+		return "reached, but by none of the sampled runs"
 	case p.Verdict == explorer.Holds && isSometimes(p) && isCounted && 10*walks < e.SampledWalks:
 		return "reached, but by less than 10% of the sampled runs"
 	case p.Verdict == explorer.Holds && isSometimes(p):
@@ -74,6 +76,10 @@ func resultLabel(r *explorer.Report, p explorer.PropertyReport) string {
 		return NeverTested
 	case isProvedByEffort && (r.Verdict == explorer.Incomplete || r.Verdict == explorer.Violated):
 		return ""
+	case p.Verdict == explorer.Holds && r.Verdict != explorer.Holds: // such a report does not say what a proof assumes
+		return "no violation found"
+	case p.Verdict == explorer.Holds && slices.ContainsFunc(r.Caveats, func(c explorer.Caveat) bool { return c.Property == p.Name }):
+		return "proved, but with a caveat"
 	case p.Verdict == explorer.Holds:
 		return "proved"
 	case p.WhyOpen != "" && explainsOpen(r):

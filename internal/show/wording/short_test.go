@@ -95,3 +95,16 @@ func TestAShortConclusionDoesNotRepeatCaveats(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAPlainProofIsCalledProved(t *testing.T) {
+	for want, r := range map[string]explorer.Report{
+		`proved: "p"`:                    {Verdict: explorer.Holds},
+		`proved, but with a caveat: "p"`: {Verdict: explorer.Holds, Caveats: []explorer.Caveat{{Kind: explorer.CaveatAbsentRole, Property: "p"}}},
+		`no violation found: "p"`:        {Verdict: explorer.Untested},
+	} {
+		r.Properties = []explorer.PropertyReport{{Name: "p", Kind: "always", Verdict: explorer.Holds, Tested: 1}}
+		if got := ByResult(&r); !slices.Equal(got, []string{want}) {
+			t.Errorf("the lines are %q, want %q", got, want)
+		}
+	}
+}
