@@ -69,6 +69,7 @@ type Options struct {
 	Effort int
 
 	// Executions, unless it is 0, is the number of executions, in place of Effort. The flag replaces it, too.
+	// If the code nests read locks, a few executions that stall such a lock come on top.
 	Executions int
 }
 

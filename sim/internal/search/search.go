@@ -39,8 +39,8 @@ type Search struct {
 
 	IsIsolated bool // see sim.Options.Isolate
 
-	Work       int64 // unless there are Executions
-	Executions int
+	Work       int64     // unless there are Executions
+	Executions int       // without the follow-ups of nestingPlanner
 	Deadline   time.Time // also ends the shrinking of a failure; can be zero
 
 	// Near, unless it is nil, is a plan of which all executions but the first are variants.
@@ -70,6 +70,7 @@ type Report struct {
 	Shape      plan.Shape
 	Trusted    []world.Trust
 	Executions int
+	followUps  int // among them
 	Work       int64
 	Simulated  time.Duration
 	Hash       uint64 // of all traces
@@ -197,7 +198,7 @@ func (s *Search) isDone(r *Report) bool {
 	if s.Progress != nil {
 		s.Progress(r)
 	}
-	hasAllExecutions := s.Executions > 0 && r.Executions >= s.Executions
+	hasAllExecutions := s.Executions > 0 && r.Executions-r.followUps >= s.Executions
 	hasSpentWork := s.Executions == 0 && r.Work >= s.Work
 	if hasAllExecutions || hasSpentWork {
 		return true
@@ -225,6 +226,9 @@ func (r *Report) add(j job, result *world.Result, plans *planner) {
 	r.States, r.Sweeps = len(plans.guide.states), plans.sweeps
 	if r.Executions == 1 || disorder(j.Plan) < disorder(r.Example) {
 		r.Example = j.Plan
+	}
+	if j.isFollowUp {
+		r.followUps++
 	}
 	if j.Repeats {
 		r.Repeated++

@@ -86,20 +86,20 @@ func TestPlansKeepTheirContracts(t *testing.T) {
 
 func TestStallsOfNestedLocksAreFewAndChangeNoOtherPlan(t *testing.T) {
 	const executions = 400
-	search := func(nestings []world.Nesting) (others []plan.Plan) {
-		newSearch(func(p plan.Plan, r *world.Result) {
+	search := func(nestings []world.Nesting) (others []plan.Plan, all int) {
+		report, _ := newSearch(func(p plan.Plan, r *world.Result) {
 			r.States = []world.State{{Hash: r.Hash % 50, At: time.Second}}
 			r.Nestings = nestings
 			if !slices.ContainsFunc(p.Steps, func(s plan.Step) bool { return s.AtNested }) {
 				others = append(others, p)
 			}
 		}, executions).Run()
-		return others
+		return others, report.Executions
 	}
-	want := search(nil)
-	got := search([]world.Nesting{{Stall: plan.Step{Kind: plan.Stall, After: 1, AtNested: true}}})
-	stalls := len(want) - len(got)
-	if stalls < 10 || stalls > 25 || !slices.EqualFunc(got, want[:len(got)], plan.Plan.Equal) {
+	want, _ := search(nil)
+	got, all := search([]world.Nesting{{Stall: plan.Step{Kind: plan.Stall, After: 1, AtNested: true}}})
+	stalls := all - executions
+	if stalls < 10 || stalls > 25 || !slices.EqualFunc(got, want, plan.Plan.Equal) {
 		t.Errorf("%d plans have a stall, or the others differ", stalls)
 	}
 }
