@@ -18,7 +18,7 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 )
 
-// After these failures, no other node can run.
+// The boundary explains none of these failures. See also bubbles.stopAfter.
 var (
 	errHangs     = errors.New("it does not become idle: a goroutine loops, or waits for a mutex or for something outside of the bubble, such as a socket")
 	errTimeout   = errors.New("it has not become idle before the test's timeout: if it is only slow, allow more time with -timeout")
@@ -48,8 +48,9 @@ type bubbles struct {
 	event    atomic.Int64  // the index of the present one, which the function sets
 
 	// Of the last bubble.
-	number atomic.Int64
-	log    func() string
+	number    atomic.Int64
+	log       func() string
+	hasFailed bool // its t, as with Errorf; only a report passes that on to the test
 
 	hasDeadlocked bool // a bubble has ended without its Cleanup
 	isSpent       bool // no other node can run
@@ -74,10 +75,16 @@ func (b *bubbles) run(command string, f func(*testing.T)) error {
 	})
 	err := b.await(done)
 	bubble.EmptyPools()
-	lacksCleanup := b.hasDeadlocked && err != nil && err != errDeadlock // as when a node still holds a name or a lock
-	b.isSpent = b.isSpent || isFinal(err) || lacksCleanup
+	b.hasFailed = parent != b.t && parent.Failed()
 	b.hasDeadlocked = b.hasDeadlocked || err == errDeadlock
 	return err
+}
+
+// stopAfter lets no other node run if a failure, which can be nil, rules that out.
+func (b *bubbles) stopAfter(err error) {
+	isOnlyOfBubble := err == errEndsTest && !b.t.Failed()
+	lacksCleanup := b.hasDeadlocked && err != nil && err != errDeadlock // as when a node still holds a name or a lock
+	b.isSpent = b.isSpent || isFinal(err) && !isOnlyOfBubble || lacksCleanup
 }
 
 func (b *bubbles) await(done <-chan error) error {
@@ -102,24 +109,28 @@ func (b *bubbles) enter(parent *testing.T, f func(*testing.T), done chan<- error
 	var failure error
 	var own *testing.T
 	var hasReturned bool // from f, which Fatal and Skip prevent
-	var hasLeft bool     // the bubble, which any failure of its test prevents
+	var hasLeft bool     // the bubble, which a failure of its test prevents, unless that is forgiven
 	defer func() {
 		isDeadlock := recover() != nil
+		hasFailed := parent != b.t && parent.Failed()
 		switch {
 		case failure != nil:
-		case own != nil && own.Skipped() && !own.Failed():
+		case own != nil && own.Skipped() && !own.Failed() && !hasFailed:
 			failure = errSkips
 		case isDeadlock && hasReturned:
 			failure = errNoCleanup
 		case isDeadlock:
 			failure = errDeadlock
-		case !hasReturned || !hasLeft:
+		case !hasReturned || !hasLeft || hasFailed:
 			failure = errEndsTest
 		}
 		done <- failure
 	}()
 	synctest.Test(parent, func(t *testing.T) {
 		own = t
+		if parent != b.t {
+			t.Cleanup(func() { bubble.Forgive(t) })
+		}
 		b.number.Store(int64(bubble.Number()))
 		if p := call.Try(func() { f(t) }); p != nil {
 			failure = panicError{p.Value, p.Stack}

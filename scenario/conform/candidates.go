@@ -51,16 +51,16 @@ func (t *table) transitionOf(from candidate, s step) *transition {
 }
 
 // resultsFrom returns the right results of a step. It returns false if one of the candidates does
-// not take its event.
+// not take its event. An experiment with timers only drops such a candidate.
 func (t *table) resultsFrom(present []candidate, s step) (all []*result, isPossible bool) {
 	for _, from := range present {
 		results := t.transitionOf(from, s).results
-		if results == nil {
+		if results == nil && !s.hasTimers {
 			return nil, false
 		}
 		all = append(all, results...)
 	}
-	return all, true
+	return all, all != nil
 }
 
 // advance updates the candidates by a step, in which the node has matched some results.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -45,13 +46,13 @@ type difference struct {
 	diff     string // otherwise, how that differs
 	evidence string // see bubbles.evidence
 
-	clock         clock
-	hasTimersLeft bool // after the node's Cleanup
+	clock     clock
+	hasFailed bool // see bubbles.hasFailed
 }
 
 // isLike reports whether another difference, which can be nil, is the same kind of failure.
 func (d *difference) isLike(other *difference) bool {
-	if other == nil {
+	if other == nil || other.hasFailed != d.hasFailed {
 		return false
 	}
 	own, isPanic := d.err.(panicError)
@@ -68,16 +69,16 @@ func (c *comparer) compare(s sequence) (followed int, d *difference) {
 	all := candidates{present: []candidate{{state: s.steps[0].from}}}
 	earlierErr := c.err
 	followed, d = c.runNode(s, &all)
-	if d != nil && isFinal(d.err) {
-		return followed, d
-	}
 	last := int(c.bubbles.event.Load())
-	hasFailed := d != nil || c.err != earlierErr
-	if hasFailed && c.replayer.mayHaveLeftBoundary(s.upTo(last), all) {
+	isCertain := d != nil && (isFinal(d.err) || d.hasFailed)
+	isWrong := d != nil || c.err != earlierErr
+	if isWrong && !isCertain && c.replayer.mayHaveLeftBoundary(s.upTo(last), all) {
 		c.coverage.unjudged++
 		c.err = earlierErr
-		c.bubbles.isSpent = false // the boundary explains the failure, and not an earlier deadlock
 		return last, nil
+	}
+	if d != nil {
+		c.bubbles.stopAfter(d.err)
 	}
 	return followed, d
 }
@@ -86,10 +87,11 @@ func (c *comparer) compare(s sequence) (followed int, d *difference) {
 func (c *comparer) runNode(s sequence, all *candidates) (followed int, d *difference) {
 	var count int // a node that hangs can still write these two
 	var diff string
-	var hasTimersLeft bool
 	c.clock.Store(&clock{})
 	err := c.bubbles.run(c.command(s), func(t *testing.T) {
-		t.Cleanup(func() { hasTimersLeft = len(new(clock).after(0, false, c.canReadTimers).due) > 0 })
+		if s.lingers {
+			t.Cleanup(func() { time.Sleep(time.Hour) })
+		}
 		node := c.subject.create(t, s.agent)
 		c.canInterrupt = node.interrupt != nil
 		count, diff = c.follow(t, node, s, all)
@@ -101,14 +103,13 @@ func (c *comparer) runNode(s sequence, all *candidates) (followed int, d *differ
 	switch {
 	case err != nil:
 		d = &difference{sequence: s.upTo(int(c.bubbles.event.Load())), err: err}
-		d.hasTimersLeft = err == errNoCleanup && hasTimersLeft
 	case diff != "":
 		followed = count
 		d = &difference{sequence: s.upTo(count), diff: diff}
 	default:
 		return count, nil
 	}
-	d.clock = *c.clock.Load()
+	d.clock, d.hasFailed = *c.clock.Load(), c.bubbles.hasFailed
 	d.evidence = c.bubbles.evidence(err)
 	return followed, d
 }
@@ -160,8 +161,11 @@ func (c *comparer) give(node adapter, s step) (sent []message, isMade bool) {
 	if c.isLate.Load() {
 		return nil, false
 	}
+	before := *c.clock.Load()
+	before.couldRefire = false // it says nothing about this event, which may never end
+	c.clock.Store(&before)
 	defer func() { // the adapter can also panic because a timer has fired
-		c.clock.Store(c.clock.Load().after(int(c.bubbles.event.Load()), c.isTimer(s.event), c.canReadTimers))
+		c.clock.Store(before.after(int(c.bubbles.event.Load()), c.isTimer(s.event), c.canReadTimers))
 	}()
 	defer c.noteDecline(s)
 	c.coverage.events++

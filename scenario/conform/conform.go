@@ -92,9 +92,11 @@ type Options struct {
 // time. Check adds tracebacklabels=1 to GODEBUG, so that a panic in any goroutine of the node
 // prints the command for its sequence.
 //
-// Only the log of a failing node is shown. If a node skips its t, Check skips the test. It stops
-// before the timeout of go test. Between two nodes, it empties every sync.Pool, for which it sets
-// GOMAXPROCS to 1 for a moment. Tests whose nodes share a pool of timers must not be parallel.
+// Only the log of a failing node is shown. A node that fails its t is reported like a difference,
+// which WantDifference never matches. If a node skips its t, Check skips the test. It stops before
+// the timeout of go test; its last phase, the longer runs, takes about a tenth of the time that is
+// left, at most. Between two nodes, it empties every sync.Pool, for which it sets GOMAXPROCS to 1
+// for a moment. Tests whose nodes share a pool of timers must not be parallel.
 func Check[S, M any](t *testing.T, sys model.System, create func(t *testing.T, id model.ID) Node[S, M], o Options) {
 	t.Helper()
 	test{testcall.Next(t), &sys, subjectOf(create), o}.check()

@@ -27,7 +27,10 @@ type coverage struct {
 	isGrowing     bool            // the last walks still had new transitions
 	isStopped     bool            // by the test's timeout, before the longer runs
 	longer        int             // sequences of longer runs
-	mistimed      int             // those of them that have ended for a reason that time can explain
+	mistimed      int             // those of them that have ended at a stray timer, without a difference
+	excused       int             // those with a difference that time can explain
+	firstExcused  string          // its command
+	isOutOfTime   bool            // the longer runs have used their part of the test's timeout
 
 	declined int               // events
 	reasons  map[string]string // the first for each kind of these
@@ -113,12 +116,16 @@ func (c *checker) gapsOfRuns() []string {
 		lines = append(lines, c.coverage.declinedLine())
 	}
 	if c.coverage.mistimed > 0 {
-		lines = append(lines, fmt.Sprintf("not judged: %d of %s in longer runs ended where a timer may have fired during another event, or the node needed more time",
+		lines = append(lines, fmt.Sprintf("%d of %s in longer runs ended where a timer may have fired during another event",
 			c.coverage.mistimed, sequences(c.coverage.longer)))
 	}
+	if c.coverage.excused > 0 {
+		lines = append(lines, fmt.Sprintf("not judged: %d of %s in longer runs had a difference, but a timer may have fired during another event, "+
+			"or the node needed more time; to see the first:", c.coverage.excused, sequences(c.coverage.longer)), c.coverage.firstExcused)
+	}
 	switch {
-	case c.isLate.Load():
-		lines = append(lines, "the longer runs were stopped before the test's timeout: allow more time with -timeout")
+	case c.isLate.Load() || c.coverage.isOutOfTime:
+		lines = append(lines, "the longer runs were stopped, to leave most of the timeout to later tests: allow more time with -timeout")
 	case c.bubbles.isSpent || c.bubbles.hasDeadlocked:
 		lines = append(lines, "the longer runs were stopped early, because a node left goroutines behind")
 	}

@@ -14,16 +14,17 @@ import (
 
 // finding is a difference, or a violation of the model.
 type finding struct {
-	headline string
-	details  string // whole lines
-	diff     string // the part of these about the last step
-	story    *story.Story
-	command  string // runs only the sequence; empty for a violation
+	headline  string
+	details   string // whole lines
+	diff      string // the part of these about the last step
+	hasFailed bool   // see bubbles.hasFailed
+	story     *story.Story
+	command   string // runs only the sequence; empty for a violation
 }
 
 // matches reports whether a difference is the one that Options.WantDifference names.
 func (f *finding) matches(wanted string) bool {
-	return wanted != "" && strings.Contains(printable.Squeeze(f.headline+" "+f.diff), printable.Squeeze(wanted))
+	return wanted != "" && !f.hasFailed && strings.Contains(printable.Squeeze(f.headline+" "+f.diff), printable.Squeeze(wanted))
 }
 
 // explain shortens a difference, and says whether it repeats.
@@ -92,7 +93,7 @@ func (c *checker) howOften(d *difference) string {
 }
 
 func (c *checker) findingOf(d *difference, p path) *finding {
-	f := &finding{command: c.command(d.sequence)}
+	f := &finding{command: c.command(d.sequence), hasFailed: d.hasFailed}
 	f.headline = printable.Line(fmt.Sprintf("%s differs from the model when it %s", c.sys.NameOf(d.agent), c.describe(d.last())))
 	f.story = c.storyOf(p, "", f.headline)
 	for i, s := range d.steps {

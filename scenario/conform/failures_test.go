@@ -115,6 +115,7 @@ func TestChild(t *testing.T) {
 			slowly <- true
 		}
 	}()
+	hasDiffered := false
 	sys, node := counting(func() int {
 		switch mode {
 		case "", "fixed":
@@ -129,14 +130,19 @@ func TestChild(t *testing.T) {
 			go panic("in a goroutine")
 			synctest.Wait()
 		}
+		hasDiffered = true
 		return 7
 	})
-	wants := map[string]string{"known": "+ 8", "other": "+ 9", "fixed": "+ 8"}
+	wants := map[string]string{"known": "+ 8", "other": "+ 9", "fixed": "+ 8", "fails later": "+ 8", "fails": "differs"}
 	create := func(t *testing.T, id model.ID) Node[int, int] {
 		t.Log("a node of", t.Name())
 		switch mode {
 		case "skips":
 			t.Skip("no such platform")
+		case "fails later":
+			if hasDiffered {
+				t.Error("too late")
+			}
 		case "fails":
 			t.Fatal("no such file")
 		}
@@ -180,13 +186,20 @@ func TestOnlyTheFailingNodeLogs(t *testing.T) {
 	}
 }
 
+// It also fails if bubble.Muted takes its fallback.
+func TestOnlyAReportFailsTheTest(t *testing.T) {
+	if text := child(t, "fails later", true, "-test.failfast", "-test.count=2"); strings.Count(text, "--- PASS") != 2 {
+		t.Error(text)
+	}
+}
+
 func TestASkipIsNoDifference(t *testing.T) {
 	wantIn(t, child(t, "skips", true), "no such platform", "--- SKIP")
 }
 
 func TestACheckStopsBeforeTheTimeout(t *testing.T) {
 	longtest.Require(t) // a busy machine can miss the margin
-	wantIn(t, child(t, "slow", true, "-test.timeout=3s"), "no difference in", "the longer runs were stopped before the test's timeout")
+	wantIn(t, child(t, "slow", true, "-test.timeout=3s"), "no difference in", "the longer runs were stopped, to leave")
 	wantIn(t, child(t, "hangs", false, "-test.timeout=3s"), "has not become idle before the test's timeout", "1 goroutine [chan receive]")
 }
 
@@ -202,6 +215,25 @@ func TestALateCheckFails(t *testing.T) {
 	}
 	_, err = c.verdict()
 	wantIn(t, fmt.Sprint(err), "stopped before the test's timeout: no difference in")
+}
+
+func TestLongerRunsHaveTheirOwnStop(t *testing.T) {
+	c, err := newChecker(test{Call: testcall.Next(t), sys: new(banking("")), subject: bankWith("")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.effort, c.stopAt = little, time.Unix(1, 0)
+	if f, err := c.sample(0); f != nil || err != nil || c.coverage.longer > 0 {
+		t.Fatal(f, err, c.coverage.longer)
+	}
+	wantIn(t, strings.Join(c.gapsOfRuns(), "\n"), "the longer runs were stopped")
+
+	c.bubbles.deadline = c.stopAt
+	outside := make(chan bool)
+	c.subject.create = func(*testing.T, model.ID) adapter { <-outside; return adapter{} }
+	if d := (&sampler{checker: c}).tryWhole(c.begin(c.agents[0], 0)); d == nil || d.err != errTimeout {
+		t.Errorf("a hang gives %v", d)
+	}
 }
 
 func TestArtifacts(t *testing.T) {

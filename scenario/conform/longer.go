@@ -2,6 +2,7 @@ package conform
 
 import (
 	"math/rand/v2"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/direct"
 	"github.com/caulk-go/caulk/model"
@@ -10,7 +11,8 @@ import (
 // A node can count its retries, or store what its agent ignores. No new transition shows such a
 // mistake. So a check ends with longer runs: whole walks, with idle moves in them.
 
-// longerShare is the part of mostCalls and mostEvents that longer runs get in addition.
+// longerShare is the part of mostCalls and mostEvents that longer runs get in addition, and their part of
+// the time that is left before the test's timeout.
 const longerShare = 10
 
 // padding draws the idle moves of longer runs.
@@ -51,8 +53,13 @@ func (s *sampler) sampleLonger(seed uint64) (*finding, error) {
 	s.padding = &padding{rng: rand.New(rand.NewPCG(seed, 2))}
 	calls := s.work + s.scaled(mostCalls/longerShare)
 	events := s.wholeEvents() + s.scaled(mostEvents/longerShare)
+	endAt := time.Now().Add(time.Until(s.stopAt) / longerShare) // later tests need the rest
 	// After a deadlock, a right node can fail because its predecessor had no Cleanup.
 	for s.work < calls && s.wholeEvents() < events && s.canRun() && !s.bubbles.hasDeadlocked {
+		if !s.stopAt.IsZero() && time.Now().After(endAt) {
+			s.coverage.isOutOfTime = true
+			break
+		}
 		s.padding.beginWalk()
 		s.walk()
 		f, err := s.judgeWalk()
@@ -76,17 +83,17 @@ func (s *sampler) tryWhole(part sequence) *difference {
 	if d == nil && followed < len(part.steps) && s.clock.Load().strayIn > 0 {
 		s.coverage.mistimed++
 	}
-	if d == nil || d.err == errEndsTest || d.err == errSkips {
+	if d == nil || d.err == errSkips || d.err == errEndsTest && s.bubbles.t.Failed() { // as after a data race
 		return d
 	}
 	d.endsAtStrayTimer = false
-	if s.mayComeFromTime(d) {
-		s.coverage.mistimed++
-		return nil
+	isExcused := s.mayComeFromTime(d) || d.err == nil && s.isLate.Load() // the experiments were cut short
+	if !isExcused {
+		return d
 	}
-	isCutShort := d.err == errTimeout || d.err == nil && s.isLate.Load() // the event, or the experiments
-	if isCutShort {
-		return nil
+	if s.coverage.excused == 0 {
+		s.coverage.firstExcused = s.command(d.sequence)
 	}
-	return d
+	s.coverage.excused++
+	return nil
 }

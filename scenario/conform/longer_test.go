@@ -23,8 +23,10 @@ func (caller) Actions() []model.Action[bool, int] {
 
 // scripted is a node that calls a function for each event, and returns what has been sent since the last one.
 type scripted struct {
-	do   func(model.Move)
-	sent chan int // to agent 2
+	t     *testing.T
+	timer *time.Timer
+	do    func(model.Move)
+	sent  chan int // to agent 2
 }
 
 func (n *scripted) Read(*bool) {}
@@ -41,11 +43,15 @@ func (n *scripted) Do(m model.Move) (sent numbers) {
 
 // checkCaller checks nodes of a caller that only receives 5, again and again.
 func checkCaller(t *testing.T, effort float64, script func(n *scripted) func(model.Move)) string {
-	sys := paying(model.Of(caller{}), 5)
+	return checkAgent(t, model.Of(caller{}), effort, script)
+}
+
+func checkAgent(t *testing.T, agent model.Node, effort float64, script func(n *scripted) func(model.Move)) string {
+	sys := paying(agent, 5)
 	sys.Network = model.Set
 	sys.Agents[1] = model.Named("payer", model.Of(quiet{}))
-	return resultOf(t, sys, subjectOf(func(*testing.T, model.ID) Node[bool, int] {
-		n := &scripted{sent: make(chan int, 1000)}
+	return resultOf(t, sys, subjectOf(func(t *testing.T, _ model.ID) Node[bool, int] {
+		n := &scripted{t: t, sent: make(chan int, 1000)}
 		n.do = script(n)
 		return n
 	}), effort)
@@ -106,9 +112,83 @@ func TestLongerRunsFindANodeThatGivesUp(t *testing.T) {
 }
 
 func TestTimeCausesNoAlarmInLongerRuns(t *testing.T) {
-	const excused = "in longer runs ended where a timer may have fired"
+	const excused = "not judged: "
 	wantIn(t, checkCaller(t, 0.2, timed(after(0, time.Second), 100*time.Millisecond)), "no difference in", excused)
 	wantIn(t, checkCaller(t, 0.2, timed(after(6, 3*time.Second), 0)), "no difference in", excused)
+}
+
+// replier is a caller that sends 2 at each delivery.
+type replier struct{ caller }
+
+func (replier) Receive(s bool, _ model.Message[int]) (bool, numbers) { return s, model.Send(2, 2) }
+
+func TestWhatTimeExcuses(t *testing.T) {
+	const excused = "to see the first: a command"
+	type node = *scripted
+	for name, c := range map[string]struct {
+		begin, later func(node) // the second is called in the third and later deliveries, if a retry came just before
+		retry        time.Duration
+		want         string
+	}{
+		"error":         {func(n node) { time.AfterFunc(time.Second, n.send) }, func(n node) { <-time.After(time.Hour); n.t.Fatal("why") }, 0, excused},
+		"error in time": {func(node) {}, func(n node) { n.t.Error("why") }, 0, "why"},
+		"second timer":  {func(node) { time.AfterFunc(time.Second, func() {}); time.AfterFunc(time.Second, func() {}) }, node.send, time.Second, excused},
+		"leak":          {func(node) {}, func(node) { go func() { <-time.After(time.Second); select {} }() }, 0, "leaves goroutines"},
+		"slow end":      {func(node) {}, func(node) { go func() { <-time.After(time.Second) }() }, 0, excused},
+		"deadlock":      {func(n node) { n.timer = time.AfterFunc(time.Second, func() {}) }, func(node) { select {} }, time.Minute, "are blocked"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			wantIn(t, checkAgent(t, model.Of(replier{}), 0.2, func(n node) func(model.Move) {
+				c.begin(n)
+				deliveries, last := 0, model.Beginning
+				return func(m model.Move) {
+					switch m.Kind {
+					case model.Act:
+						<-time.After(c.retry)
+						if n.timer != nil {
+							n.timer.Reset(time.Second)
+						}
+						n.send()
+					case model.Deliver:
+						n.sent <- 2
+						if deliveries++; deliveries >= 3 && last == model.Act {
+							c.later(n)
+						}
+					}
+					last = m.Kind
+				}
+			}), c.want)
+		})
+	}
+}
+
+// quitter is a replier with a second timer, which silently disables both.
+type quitter struct{ replier }
+
+func (quitter) Actions() []model.Action[bool, int] {
+	return []model.Action[bool, int]{
+		{Name: "retry", Kind: model.Timer, Do: func(s bool) (bool, numbers, bool) { return s, model.Send(2, 1), !s }},
+		{Name: "quit", Kind: model.Timer, Do: func(s bool) (bool, numbers, bool) { return true, nil, !s }},
+	}
+}
+
+func TestAnExperimentThatEndsEarlyExcusesNothing(t *testing.T) {
+	text := checkAgent(t, model.Of(quitter{}), 0.2, func(n *scripted) func(model.Move) {
+		retries := 0
+		return func(m model.Move) {
+			<-time.After(time.Millisecond)
+			if m.Action == "retry" {
+				if retries++; retries == 5 {
+					n.sent <- 999
+				}
+				n.send()
+			}
+			if m.Kind == model.Deliver {
+				n.sent <- 2
+			}
+		}
+	})
+	wantIn(t, text, "extra: 999")
 }
 
 // lazy has no timer, but sends at the first delivery after a deadline.

@@ -21,6 +21,7 @@ type sequence struct {
 	steps []step // the first is the beginning
 
 	endsAtStrayTimer bool // see clock.strayIn
+	lingers          bool // time passes after the node's Cleanup
 }
 
 // step is an event of a sequence.

@@ -22,9 +22,9 @@ type clock struct {
 	hasMoved bool
 	movedIn  int // the first event in which time has passed
 	strayIn  int // the last event other than a timer's action in which an older timer was due, or 0
+	sharedIn int // the last event in which several older timers were due, or 0
 
-	dueInLast   int  // the older timers that were due in the last event
-	couldRefire bool // the first of them had the time to fire again
+	couldRefire bool // a timer that was due in the last event had the time to fire again
 }
 
 // after returns the clock after the step at an index. Call it in the node's bubble.
@@ -33,10 +33,13 @@ func (k clock) after(i int, isTimer, canReadTimers bool) *clock {
 	if now > k.now && !k.hasMoved {
 		k.hasMoved, k.movedIn = true, i
 	}
-	k.dueInLast, _ = slices.BinarySearch(k.due, now+1)
-	k.couldRefire = k.dueInLast > 0 && now-k.due[0] >= k.due[0]-k.now
-	if k.dueInLast > 0 && !isTimer {
+	due, _ := slices.BinarySearch(k.due, now+1)
+	k.couldRefire = due > 0 && now-k.due[0] >= k.due[0]-k.now
+	if due > 0 && !isTimer {
 		k.strayIn = i
+	}
+	if due > 1 {
+		k.sharedIn = i
 	}
 	k.now = now
 	isKnown := false
@@ -50,7 +53,7 @@ func (k clock) after(i int, isTimer, canReadTimers bool) *clock {
 }
 
 // hasStrayTimer reports whether a timer was due in an event that does not stand for it.
-func (k clock) hasStrayTimer() bool { return k.strayIn > 0 || k.dueInLast > 1 }
+func (k clock) hasStrayTimer() bool { return k.strayIn > 0 || k.sharedIn > 0 }
 
 func (t *table) isTimer(e event) bool {
 	isIt := func(a model.NodeAction) bool { return a.Name == e.Action && a.Kind == model.Timer }
@@ -59,8 +62,13 @@ func (t *table) isTimer(e event) bool {
 
 // mayComeFromTime reports whether a right node can have a difference, because of when it got its events.
 func (c *checker) mayComeFromTime(d *difference) bool {
-	sleepsOn := d.err == errNoCleanup && d.hasTimersLeft
-	return sleepsOn || d.clock.hasStrayTimer() || d.clock.couldRefire || c.fitsWithTimers(d) || c.helpfulPause(d) != pause{}
+	if d.err == errNoCleanup {
+		s := d.sequence
+		s.lingers = true
+		_, again := c.compare(s)
+		return again == nil
+	}
+	return d.clock.hasStrayTimer() || d.clock.couldRefire || c.fitsWithTimers(d) || c.helpfulPause(d) != pause{}
 }
 
 // timeHint returns whole lines if time can explain a difference. New runs of a node are evidence only if the difference always repeats.
@@ -77,8 +85,8 @@ func (c *checker) timeHint(d *difference, isRepeatable bool) (lines string) {
 	case d.clock.strayIn > 0:
 		lines += fmt.Sprintf("a timer of an earlier event was due in event %d, and has probably fired there", d.clock.strayIn) + cure
 	case d.clock.hasStrayTimer():
-		lines += "several timers were due in the last event, so another one has probably fired there, too" + cure
-	case isRepeatable && c.fitsWithTimers(d) && c.canRun():
+		lines += fmt.Sprintf("several timers were due in event %d, so another one has probably fired there, too", d.clock.sharedIn) + cure
+	case isRepeatable && c.fitsWithTimers(d):
 		lines += fmt.Sprintf("%v has passed for the node, and it is right if a timer has fired during another event", d.clock.now) + cure
 	case p.between > 0: // it comes last, because such a pause also moves a timer out of the way
 		lines += fmt.Sprintf("the difference goes away if %v passes between events: if the node needs a clock that moves, sleep in Do\n", p.between)
@@ -100,9 +108,9 @@ func (c *checker) fitsWithTimers(d *difference) bool {
 		e.hasTimers = true
 		s.steps[i].transition = c.transition(s.steps[i].from, e)
 	}
-	_, other := c.compare(s)
+	followed, other := c.compare(s)
 	c.err = earlierErr // the model may fail in states that no run has
-	return other == nil
+	return other == nil && followed == len(s.steps)
 }
 
 // withTimers returns the results of an event, before and after which one of the agent's timers may fire.
@@ -190,6 +198,7 @@ func (c *checker) fitsWith(p pause, s sequence, next *step) bool {
 			return c.isPart(rest, more) && slices.Equal(c.envelopesOf(sent), c.envelopesOf(slices.Concat(r.sent, rest)))
 		})
 	})
+	c.bubbles.stopAfter(err)
 	return err == nil && fits
 }
 

@@ -102,24 +102,21 @@ func Timers() (due []time.Duration, ok bool) {
 }
 
 // Muted returns a stand-in for a test, to pass to synctest.Test, and a function that returns what that bubble has logged so far. The
-// test gets the bubble's failure, but not its log. If package testing has changed too much, the stand-in is the test itself.
+// test gets neither the bubble's log nor its failure, which the stand-in's method Failed reports; but a data race fails both. The
+// bubble must call Forgive last. If package testing has changed too much, the stand-in is the test itself.
 func Muted(t *testing.T) (standIn *testing.T, log func() string) {
 	defer func() {
 		if recover() != nil { // a field is missing, or has another type
 			standIn, log = t, func() string { return "" }
 		}
 	}()
-	field := func(pointer any, name string) reflect.Value {
-		f := reflect.ValueOf(pointer).Elem().FieldByName(name)
-		return reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem()
-	}
 	standIn = new(testing.T)
 	for _, name := range []string{"name", "tstate"} {
 		field(standIn, name).Set(field(t, name))
 	}
 	races := func(t *testing.T) *atomic.Int64 { return field(t, "lastRaceErrors").Addr().Interface().(*atomic.Int64) }
 	races(standIn).Store(races(t).Load()) // or the data race of an earlier test would fail this one
-	field(standIn, "parent").Set(field(t, "common").Addr())
+	Forgive(standIn)                      // only to see that it works
 	writer := reflect.New(field(standIn, "o").Type().Elem())
 	field(writer.Interface(), "c").Set(field(standIn, "common").Addr())
 	field(standIn, "o").Set(writer)
@@ -130,4 +127,17 @@ func Muted(t *testing.T) (standIn *testing.T, log func() string) {
 		defer lock.Unlock()
 		return string(*output)
 	}
+}
+
+// Forgive takes back the failure of a bubble whose parent is a stand-in. Otherwise, -failfast would silently omit all later tests.
+func Forgive(t *testing.T) {
+	lock := field(t, "mu").Addr().Interface().(sync.Locker)
+	lock.Lock()
+	defer lock.Unlock()
+	field(t, "failed").SetBool(false)
+}
+
+func field(pointer any, name string) reflect.Value {
+	f := reflect.ValueOf(pointer).Elem().FieldByName(name)
+	return reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem()
 }
