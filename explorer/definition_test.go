@@ -273,7 +273,9 @@ func (d *definition) searched(t *testing.T) map[sighting]bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	isLimit := func(assumption string) bool { return assumption != "Disconnected runs before the next connection delivers" }
+	isLimit := func(assumption string) bool {
+		return assumption != "Disconnected runs before the next connection delivers"
+	}
 	if !r.Complete || slices.ContainsFunc(r.Assumptions, isLimit) {
 		t.Fatalf("the verdict is %s, assuming %q", r.Verdict, r.Assumptions)
 	}
