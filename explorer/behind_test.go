@@ -1,12 +1,16 @@
 package explorer_test
 
 import (
+	"cmp"
+	"errors"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -193,4 +197,74 @@ func TestAProofThatIsTooLargeGetsTheLimit0(t *testing.T) {
 	if r.Verdict != explorer.Holds || !slices.Equal(r.Assumptions, []string{breaksAtOnce}) || !isSampled {
 		t.Errorf("the verdict is %s, assuming %q, with the notes %q", r.Verdict, r.Assumptions, r.Notes)
 	}
+}
+
+// relaying returns a system in which agent 1 sends two numbers at once, and agent 2 passes each on
+// to agent 3. A partition can cut off agent 2.
+func relaying() model.System {
+	source := scripted[int, int]{actions: action("send", func(n int) (int, []model.Message[int], bool) {
+		return 1, append(send(2, 1), send(2, 2)...), n == 0
+	})}
+	relay := scripted[int, int]{receive: func(_ int, m model.Message[int]) (int, []model.Message[int]) { return m.Body, send(3, m.Body) }}
+	sink := scripted[int, int]{receive: func(n int, m model.Message[int]) (int, []model.Message[int]) { return cmp.Or(n, m.Body), nil }}
+	sys := systemOf(model.Of(source), model.Of(relay), model.Of(sink))
+	sys.Network, sys.Cuts = model.TCP, []model.Cut{{From: []model.ID{2}, To: []model.ID{1, 3}}}
+	sys.Budgets = map[model.Budget]int{model.Partitions: 1}
+	return sys
+}
+
+// A cut loses the messages of the latest connection only, so a break can save a message from it.
+// No over-approximation with cuts may leave out such a break.
+func TestABreakSavesAMessageFromACut(t *testing.T) {
+	hasNoGap := always(func(v model.View) bool { return model.StateOf[int](v, 3) != 2 })
+	isSilentInCuts := model.EveryStep("silent", func(before, after model.View) error {
+		if len(model.CutsOf(after)) > 0 && model.StateOf[int](before, 2) != model.StateOf[int](after, 2) {
+			return errors.New("agent 2 receives during a cut")
+		}
+		return nil
+	})
+	for _, property := range []model.Property{hasNoGap, isSilentInCuts} {
+		sys := relaying()
+		sys.Properties = []model.Property{property}
+		if r := explore(t, sys, explorer.Options{}); r.Verdict != explorer.Holds {
+			t.Errorf("without a break, %q is %s", property.Name, r.Verdict)
+		}
+		for _, fault := range []model.Budget{model.Crashes, model.Disconnects} {
+			faulty := withMore(sys, fault)
+			if r := explore(t, faulty, explorer.Options{}); r.Verdict != explorer.Violated {
+				t.Errorf("with %s, %q is %s", fault, property.Name, r.Verdict)
+			}
+			for _, prover := range []schedule.Kind{schedule.SymbolicSearch, schedule.OnSet, schedule.Sweep, schedule.Skipping, schedule.InOrder} {
+				if proof := proveWith(t, faulty, prover); proof != nil && len(proof.Covers) > 0 {
+					t.Errorf("with %s, the prover %q proves %q", fault, prover, property.Name)
+				}
+				if proof := proveWith(t, sys, prover); proof != nil && len(proof.Covers) > 0 && slices.Contains(proof.Unlimited, fault) {
+					t.Errorf("the prover %q proves %q for any number of %s", prover, property.Name, fault)
+				}
+			}
+		}
+	}
+}
+
+// The runs as plain Go must agree with the search about which moves an observer sees.
+func TestNoObserverSeesAReconnect(t *testing.T) {
+	sys := withMore(relaying(), model.Disconnects)
+	sys.Observer = model.Observe([]model.MoveKind(nil), func(_ []model.MoveKind, e model.Event) []model.MoveKind {
+		return []model.MoveKind{e.Move.Kind}
+	})
+	sys.Properties = []model.Property{always(func(v model.View) bool {
+		return !slices.Contains(model.ObserverOf[[]model.MoveKind](v), model.Reconnect)
+	})}
+	if r := exploreWhole(t, sys, explorer.Options{}); r.Verdict != explorer.Holds {
+		t.Errorf("the verdict is %s: %+v", r.Verdict, r.Violation)
+	}
+}
+
+func proveWith(t *testing.T, sys model.System, prover schedule.Kind) *verdict.Proof {
+	t.Helper()
+	proof, err := explorer.ProveSimpler(t.Context(), sys, 0, prover, littleWork)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return proof
 }

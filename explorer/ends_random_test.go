@@ -71,6 +71,9 @@ func drawWithLateEnds(seed uint64) model.System {
 		for range 1 + r.IntN(5)/2 {
 			sys = withMore(sys, fault)
 		}
+		if r.IntN(5) == 0 { // a break changes what a cut loses
+			sys = withMore(sys, model.Partitions)
+		}
 		for _, i := range r.Perm(agents)[:r.IntN(4)*2/3] {
 			sys.Agents[i] = drawListener(r, &sys, model.ID(i+1))
 		}

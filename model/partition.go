@@ -11,7 +11,8 @@ import (
 // and, unless OneWay is set, back.
 //
 // A cut link delivers nothing. On a bag and on tcp, its messages are lost, both those in flight and those
-// that are sent later. A set and fifo retransmit, so their messages wait until the link is back.
+// that are sent later. Only the messages of a tcp connection that has broken earlier can still arrive,
+// because the receiver can have them in its buffer. A set and fifo retransmit, so their messages wait until the link is back.
 type Cut struct {
 	From, To []ID
 	OneWay   bool

@@ -36,10 +36,16 @@ func (c *Caller) ObserverStart() (string, error) {
 
 func equal[T comparable](a, b T) bool { return a == b }
 
+// isObserved reports whether the observer is called for an event.
+func (c *Caller) isObserved(e Event) bool {
+	isInSnapshot := e.Kind == model.Beginning && c.sys.Snapshot != nil // its memory includes the beginning
+	return c.sys.Observer.Sees(e.Agent) && e.Kind != model.Reconnect && !isInSnapshot
+}
+
 // Observe returns the state of the observer after a move. It is unchanged if the observer does not
 // observe the agent, if the agent starts from a Snapshot, and after a model.Reconnect.
 func (c *Caller) Observe(memory string, e Event) (string, error) {
-	if !c.sys.Observer.Sees(e.Agent) || e.Kind == model.Reconnect || e.Kind == model.Beginning && c.sys.Snapshot != nil {
+	if !c.isObserved(e) {
 		return memory, nil
 	}
 	where := func() Site {

@@ -224,8 +224,7 @@ func (p *Plain) ObserverStart() (memory string, original any, err error) {
 // Observe is Caller.Observe, with the originals of the observer's state, of the agent's state and the message before the move, and of its results.
 func (p *Plain) Observe(memory string, original any, e Event, before, body any, after *Originals) (next string, nextOriginal any, err error) {
 	c := p.c
-	isInSnapshot := e.Kind == model.Beginning && c.sys.Snapshot != nil // its memory includes the beginning
-	if !c.sys.Observer.Sees(e.Agent) || isInSnapshot {
+	if !c.isObserved(e) {
 		return memory, original, nil
 	}
 	where := func() Site {
