@@ -58,6 +58,9 @@ func replay(c *command.Call) error {
 	}
 	c.WarnOfFile(name, warnings)
 	sys := flags.ReadSystem(c, path.Setting)
+	if c.IsSet("max-behind") && c.Err() == nil {
+		path = withMaxBehind(path, *sys.MaxBehind)
+	}
 	options := recheck.Options{LeaveOut: c.Bool("leave-out"), Search: flags.ReadSearch(c, sys), Unexplored: c.Unexplored}
 	checkReplayGraph(c)
 	checkDebug(c, sys)
@@ -94,6 +97,15 @@ func replay(c *command.Call) error {
 		report.WriteReplay(page, sys, r)
 		meter.Clear()
 	}))
+}
+
+// withMaxBehind returns a path that is replayed with another limit than it was made with.
+func withMaxBehind(path trace.Path, limit int) trace.Path {
+	path.Steps = slices.Clone(path.Steps)
+	for i := range path.Steps {
+		path.Steps[i].MaxBehind = limit
+	}
+	return path
 }
 
 // checkDebug refuses what --debug cannot do.
