@@ -57,6 +57,7 @@ func TestRunTwins(t *testing.T) {
 		"The broken twin must have a violation": {Broken: upTo(9), Fixed: upTo(9)},
 		`violates "below", want "other"`:        {Broken: upTo(2), Fixed: upTo(9), Property: "other"},
 		"the verdict is violated":               {Broken: upTo(2), Fixed: upTo(3)},
+		"on the same path as the fixed twin":    {Broken: upTo(2), Fixed: upTo(2)},
 	} {
 		if failure := checkTwins(t.Context(), t, pair, time.Minute); !strings.Contains(failure, says) {
 			t.Errorf("want a failure with %q, got:\n%s", says, failure)
