@@ -100,6 +100,11 @@ func (r *Report) addShard(shard *Report) {
 	r.Effort.addRounds(*shard.Effort.Rounds, shard.Effort.SampledDepth)
 	r.Workers += shard.Workers
 	r.Seconds, r.PeakMemoryBytes = max(r.Seconds, shard.Seconds), max(r.PeakMemoryBytes, shard.PeakMemoryBytes)
+	for _, note := range shard.Notes { // one can say that a round has found a bug
+		if !slices.Contains(r.Notes, note) {
+			r.Notes = append(r.Notes, note)
+		}
+	}
 	if r.Violation != nil {
 		if shard.EndedBy().IsEarly() && !slices.Contains(r.Notes, rounds.NoteOfGap) {
 			r.Notes = append(r.Notes, rounds.NoteOfGap)

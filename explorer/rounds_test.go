@@ -215,6 +215,16 @@ func TestMergeNamesAMissingShardOfAnEffort(t *testing.T) {
 	}
 }
 
+func TestMergeKeepsTheNotesOfEachShard(t *testing.T) {
+	const note = "round 2 has found a bug, but the search has ended before its path was repeated"
+	s := lottery{}.shards(t, 3)
+	s[2].Notes = append(s[2].Notes, note)
+	want := append(slices.Clone(s[0].Notes), note)
+	if got := merged(t, s...).Notes; !slices.Equal(got, want) {
+		t.Errorf("the notes are %q, want %q", got, want)
+	}
+}
+
 func TestMergeRefusesShardsOfDifferentEfforts(t *testing.T) {
 	var l lottery
 	first := l.shards(t, 2)[0]

@@ -43,7 +43,7 @@ type Summary struct {
 }
 
 // Spend answers a question, and then makes rounds unless that has decided. The summary is nil if it has.
-// The findings of the answer gain only a violation or a stall, so its caveats do not depend on the rounds.
+// The rounds can add a violation or a stall to the answer, and remove none of its caveats.
 func Spend(x *effort.Session, q effort.Question, p Plan) (*effort.Answer, *Summary, error) {
 	ctx := x.Ctx
 	if !p.Deadline.IsZero() {
@@ -220,8 +220,9 @@ func (s *spending) repeatStall(a *effort.Answer) *int {
 		a.Findings.EndedBy = r.Cut
 	default:
 		addStalls(a, r)
+		return &n
 	}
-	return &n
+	return nil
 }
 
 // addStalls gives an answer the stalls of a round, for the properties that have none yet.

@@ -88,7 +88,7 @@ func (s *Schedule) SampleOfFix() (phases []Phase) {
 	return append(phases, s.enoughHunts(s.Work))
 }
 
-// LargerProofs returns the phase for a fix that does less than the broken twin in each proved setting.
+// LargerProofs returns the phase for a fix that does less than the broken twin in the setting of its proof.
 // The smaller settings get another effort.
 func (s *Schedule) LargerProofs() Phase {
 	return s.climb(s.Work, anyStep)
