@@ -268,3 +268,35 @@ func proveWith(t *testing.T, sys model.System, prover schedule.Kind) *verdict.Pr
 	}
 	return proof
 }
+
+// twoGreetings has an agent that greets again after a wipe. The second greeting arrives after five
+// moves, or after six if one of them is a Reconnect.
+func twoGreetings() model.System {
+	one := scripted[int, int]{actions: action("greet", func(n int) (int, []model.Message[int], bool) {
+		return 1, send(2, 0), n == 0
+	})}
+	two := scripted[int, int]{receive: func(n int, _ model.Message[int]) (int, []model.Message[int]) {
+		return n + 1, nil
+	}}
+	sys := systemOf(model.Of(one), model.Of(two))
+	sys.Network = model.TCP
+	sys.Wipe = []model.ID{1}
+	sys.Budgets = map[model.Budget]int{model.Wipes: 1}
+	sys.Properties = []model.Property{greetingsAtMost(1)}
+	return sys
+}
+
+func greetingsAtMost(limit int) model.Property {
+	return always(func(v model.View) bool { return model.StateOf[int](v, 2) <= limit })
+}
+
+func TestAStopCanReadTheMessageOfEachDisconnect(t *testing.T) {
+	sys := twoGreetings()
+	sys.Budgets[model.Disconnects] = 1
+	isGreeted := func(v model.View) bool { return model.StateOf[int](v, 2) > 0 }
+	losesGreeting := func(m model.Move) bool { return m.Kind == model.Disconnect && m.Body.(int) == 0 }
+	sys.Properties = []model.Property{model.Eventually("greeted", isGreeted).AssumingStop("losses stop", losesGreeting)}
+	if r := explore(t, sys, explorer.Options{}); r.Violation == nil || r.Violation.Property != "greeted" {
+		t.Errorf("the verdict is %s: %+v", r.Verdict, r.Violation)
+	}
+}
