@@ -300,3 +300,17 @@ func TestAStopCanReadTheMessageOfEachDisconnect(t *testing.T) {
 		t.Errorf("the verdict is %s: %+v", r.Verdict, r.Violation)
 	}
 }
+
+func TestAShardWithoutALimitMergesWithTheLimit0(t *testing.T) {
+	shard := func(number int, limit *int) *explorer.Report {
+		sys := twoGreetings()
+		sys.MaxBehind = limit
+		return explore(t, sys, explorer.Options{Search: explorer.Random, Shard: explorer.Shard{Number: number, Of: 2}, MaxStates: 3})
+	}
+	if _, err := explorer.Merge([]*explorer.Report{shard(1, nil), shard(2, new(0))}); err != nil {
+		t.Error(err)
+	}
+	if _, err := explorer.Merge([]*explorer.Report{shard(1, nil), shard(2, new(1))}); err == nil {
+		t.Error("shards with different limits are merged")
+	}
+}
