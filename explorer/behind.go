@@ -1,11 +1,13 @@
 package explorer
 
 import (
+	"context"
 	"encoding/json"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/checkpoint"
+	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -120,4 +122,57 @@ func proveFixAtOnce(first *TwinsReport, broken, fixed Twin, explore func(broken,
 	}
 	second.Fixed.follow(first.Fixed)
 	return second, nil
+}
+
+// canRepeatAtOnce reports whether a search has had the default limit, and can be made again with the
+// limit 0. All parts of a divided search must have the same limit.
+func canRepeatAtOnce(sys *model.System, o Options) bool {
+	isWhole := o.Group == nil && o.Shard == Shard{}
+	return isWhole && !o.StableCounts && canLowerLimit(sys)
+}
+
+// endsAtDepth reports whether a search that only looks for a violation has found none within its depth.
+func endsAtDepth(r *Report, o Options) bool {
+	return !o.KeepGoing && r.Verdict != Violated && r.EndedBy().Name == BoundDepth
+}
+
+// violationAtOnce returns the report of a search with the limit 0 if that has a violation, and otherwise
+// the first report. Its paths have no moves of the kind Reconnect, so the same depth reaches further.
+// Without this, a depth that has found a bug with v0.1.9 could pass.
+func violationAtOnce(ctx context.Context, sys model.System, o Options, first *Report) *Report {
+	sys.MaxBehind = new(0)
+	o.Resume, o.Checkpoint = "", "" // these are of the first search
+	second, err := exploreIn(ctx, sys, o, withPlainRuns)
+	if err != nil || second.Violation == nil {
+		return first
+	}
+	second.Seconds += first.Seconds
+	return second
+}
+
+// panicsAtIdleBreak reports whether a search has ended because the observer has got a model.Break,
+// although no agent has the method Disconnected. Up to v0.1.9, each Disconnect of such a system had
+// a message, as it still has with the limit 0. The report can be nil.
+func panicsAtIdleBreak(sys *model.System, r *Report) bool {
+	if r == nil || r.Violation == nil || r.Violation.Property != noPanic || len(r.Violation.Path) == 0 {
+		return false
+	}
+	last := r.Violation.Path[len(r.Violation.Path)-1]
+	idleBreak := model.Move{Kind: model.Disconnect, From: last.From, To: last.To, Body: connection.Idle}
+	return last.Label == idleBreak.Label() && sys.Observer != nil && !call.HasNotices(sys)
+}
+
+// twinPanicsAtIdleBreak reports whether twins must be searched again with the limit 0 for their observer.
+func twinPanicsAtIdleBreak(r *TwinsReport, broken, fixed Twin, o Options) bool {
+	canRepeat := canRepeatAtOnce(&broken.System, o) && canRepeatAtOnce(&fixed.System, o)
+	return canRepeat && (panicsAtIdleBreak(&broken.System, r.Broken) || panicsAtIdleBreak(&fixed.System, r.Fixed))
+}
+
+// noteIdleBreak says why a search has got the limit 0 after panicsAtIdleBreak. The report can be nil.
+func noteIdleBreak(r *Report) {
+	const note = "the observer panics if the body of a disconnect is a model.Break, so a connection breaks at both ends at once: " +
+		"to check more, let the observer test the type of that body"
+	if r != nil {
+		r.Notes = append(r.Notes, note)
+	}
 }

@@ -314,3 +314,42 @@ func TestAShardWithoutALimitMergesWithTheLimit0(t *testing.T) {
 		t.Error("shards with different limits are merged")
 	}
 }
+
+func TestAReconnectHidesNoViolationBeyondTheDepth(t *testing.T) {
+	if r := exploreWhole(t, twoGreetings(), explorer.Options{Depth: new(5)}); r.Violation == nil || r.Violation.Moves != 5 {
+		t.Errorf("the verdict is %s: %+v", r.Verdict, r.Violation)
+	}
+	if r := exploreWhole(t, twoGreetings(), explorer.Options{Depth: new(4)}); r.Verdict != explorer.Incomplete || r.MaxBehind != nil {
+		t.Errorf("with a lower depth, the verdict is %s, with the flags %q", r.Verdict, r.Flags())
+	}
+}
+
+func TestAnObserverOfLostMessagesGetsTheLimit0(t *testing.T) {
+	withLimit := func(greetings int) model.System {
+		sys := twoGreetings()
+		sys.Budgets[model.Disconnects] = 1
+		sys.Properties = []model.Property{greetingsAtMost(greetings)}
+		sys.Observer = model.Observe(-1, func(lost int, e model.Event) int {
+			if e.Move.Kind == model.Disconnect {
+				return e.Move.Body.(int)
+			}
+			return lost
+		})
+		return sys
+	}
+	for _, o := range []explorer.Options{{}, {Effort: 1}} {
+		r := exploreWhole(t, withLimit(2), o)
+		if r.Verdict != explorer.Holds || !slices.Contains(r.Assumptions, breaksAtOnce) || !strings.Contains(strings.Join(r.Notes, " "), "model.Break") {
+			t.Errorf("the verdict is %s, assuming %q, with the notes %q", r.Verdict, r.Assumptions, r.Notes)
+		}
+	}
+	twins, err := explorer.ExploreTwins(t.Context(), explorer.Twin{System: withLimit(1)}, explorer.Twin{System: withLimit(2)}, explorer.Options{Effort: 1})
+	if err != nil || twins.Fixed == nil || twins.Fixed.Verdict != explorer.Holds {
+		t.Errorf("the twins have the report %+v, and the error %v", twins, err)
+	}
+	own := withLimit(2)
+	own.MaxBehind = new(1)
+	if r := exploreWhole(t, own, explorer.Options{}); r.Verdict != explorer.Violated {
+		t.Errorf("with a limit of its own, the verdict is %s", r.Verdict)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/checkpoint"
@@ -88,7 +89,21 @@ const (
 func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) {
 	ctx, finish := guardProgress(withTypeWarnings(sweeps.Scope(ctx)), &o)
 	defer finish()
-	return exploreIn(ctx, sys, o, withPlainRuns)
+	began := time.Now()
+	r, err := exploreIn(ctx, sys, o, withPlainRuns)
+	if err != nil || !canRepeatAtOnce(&sys, o) || r.MaxBehind != nil { // a checkpoint can have its own limit
+		return r, err
+	}
+	if o.Resume == "" && panicsAtIdleBreak(&sys, r) {
+		sys.MaxBehind = new(0)
+		r, err = exploreIn(ctx, sys, withoutTime(o, began), withPlainRuns)
+		noteIdleBreak(r)
+		return r, err
+	}
+	if endsAtDepth(r, o) {
+		return violationAtOnce(ctx, sys, withoutTime(o, began), r), nil
+	}
+	return r, nil
 }
 
 func exploreIn(ctx context.Context, sys model.System, o Options, mode mode) (*Report, error) {
