@@ -268,3 +268,88 @@ func proveWith(t *testing.T, sys model.System, prover schedule.Kind) *verdict.Pr
 	}
 	return proof
 }
+
+// twoGreetings has an agent that greets again after a wipe. The second greeting arrives after five
+// moves, or after six if one of them is a Reconnect.
+func twoGreetings() model.System {
+	one := scripted[int, int]{actions: action("greet", func(n int) (int, []model.Message[int], bool) {
+		return 1, send(2, 0), n == 0
+	})}
+	two := scripted[int, int]{receive: func(n int, _ model.Message[int]) (int, []model.Message[int]) {
+		return n + 1, nil
+	}}
+	sys := systemOf(model.Of(one), model.Of(two))
+	sys.Network = model.TCP
+	sys.Wipe = []model.ID{1}
+	sys.Budgets = map[model.Budget]int{model.Wipes: 1}
+	sys.Properties = []model.Property{greetingsAtMost(1)}
+	return sys
+}
+
+func greetingsAtMost(limit int) model.Property {
+	return always(func(v model.View) bool { return model.StateOf[int](v, 2) <= limit })
+}
+
+func TestAStopCanReadTheMessageOfEachDisconnect(t *testing.T) {
+	sys := twoGreetings()
+	sys.Budgets[model.Disconnects] = 1
+	isGreeted := func(v model.View) bool { return model.StateOf[int](v, 2) > 0 }
+	losesGreeting := func(m model.Move) bool { return m.Kind == model.Disconnect && m.Body.(int) == 0 }
+	sys.Properties = []model.Property{model.Eventually("greeted", isGreeted).AssumingStop("losses stop", losesGreeting)}
+	if r := explore(t, sys, explorer.Options{}); r.Violation == nil || r.Violation.Property != "greeted" {
+		t.Errorf("the verdict is %s: %+v", r.Verdict, r.Violation)
+	}
+}
+
+func TestAShardWithoutALimitMergesWithTheLimit0(t *testing.T) {
+	shard := func(number int, limit *int) *explorer.Report {
+		sys := twoGreetings()
+		sys.MaxBehind = limit
+		return explore(t, sys, explorer.Options{Search: explorer.Random, Shard: explorer.Shard{Number: number, Of: 2}, MaxStates: 3})
+	}
+	if _, err := explorer.Merge([]*explorer.Report{shard(1, nil), shard(2, new(0))}); err != nil {
+		t.Error(err)
+	}
+	if _, err := explorer.Merge([]*explorer.Report{shard(1, nil), shard(2, new(1))}); err == nil {
+		t.Error("shards with different limits are merged")
+	}
+}
+
+func TestAReconnectHidesNoViolationBeyondTheDepth(t *testing.T) {
+	if r := exploreWhole(t, twoGreetings(), explorer.Options{Depth: new(5)}); r.Violation == nil || r.Violation.Moves != 5 {
+		t.Errorf("the verdict is %s: %+v", r.Verdict, r.Violation)
+	}
+	if r := exploreWhole(t, twoGreetings(), explorer.Options{Depth: new(4)}); r.Verdict != explorer.Incomplete || r.MaxBehind != nil {
+		t.Errorf("with a lower depth, the verdict is %s, with the flags %q", r.Verdict, r.Flags())
+	}
+}
+
+func TestAnObserverOfLostMessagesGetsTheLimit0(t *testing.T) {
+	withLimit := func(greetings int) model.System {
+		sys := twoGreetings()
+		sys.Budgets[model.Disconnects] = 1
+		sys.Properties = []model.Property{greetingsAtMost(greetings)}
+		sys.Observer = model.Observe(-1, func(lost int, e model.Event) int {
+			if e.Move.Kind == model.Disconnect {
+				return e.Move.Body.(int)
+			}
+			return lost
+		})
+		return sys
+	}
+	for _, o := range []explorer.Options{{}, {Effort: 1}} {
+		r := exploreWhole(t, withLimit(2), o)
+		if r.Verdict != explorer.Holds || !slices.Contains(r.Assumptions, breaksAtOnce) || !strings.Contains(strings.Join(r.Notes, " "), "model.Break") {
+			t.Errorf("the verdict is %s, assuming %q, with the notes %q", r.Verdict, r.Assumptions, r.Notes)
+		}
+	}
+	twins, err := explorer.ExploreTwins(t.Context(), explorer.Twin{System: withLimit(1)}, explorer.Twin{System: withLimit(2)}, explorer.Options{Effort: 1})
+	if err != nil || twins.Fixed == nil || twins.Fixed.Verdict != explorer.Holds {
+		t.Errorf("the twins have the report %+v, and the error %v", twins, err)
+	}
+	own := withLimit(2)
+	own.MaxBehind = new(1)
+	if r := exploreWhole(t, own, explorer.Options{}); r.Verdict != explorer.Violated {
+		t.Errorf("with a limit of its own, the verdict is %s", r.Verdict)
+	}
+}
