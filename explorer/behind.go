@@ -3,6 +3,7 @@ package explorer
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
@@ -72,20 +73,20 @@ func deservesLowerLimit(sys *model.System, o Options, r *Report) bool {
 	return o.Aim == AimAtHolds || o.Aim == NoAim && hasForecast
 }
 
-// isUndecided reports whether an effort has only run out of work or memory, and has met nothing
-// that a report with the limit 0 could lack.
+// isUndecided reports whether an effort has only run out of work or memory.
 func isUndecided(r *Report) bool {
 	for _, b := range r.Bounds {
 		if b.IsEarly() && b.Name != BoundMemory {
 			return false
 		}
 	}
-	for _, c := range r.Caveats {
-		if c.isOfEvent() || c.Kind == CaveatStall || c.Kind == CaveatSmallerViolation {
-			return false
-		}
-	}
-	return r.Verdict == Incomplete && r.Effort != nil && r.Halted == 0
+	return r.Verdict == Incomplete && r.Effort != nil && hasNoEvent(r)
+}
+
+// hasNoEvent reports whether a search has met nothing that a report with the limit 0 could lack.
+func hasNoEvent(r *Report) bool {
+	isOfEvent := func(c Caveat) bool { return c.isOfEvent() || c.Kind == CaveatStall || c.Kind == CaveatSmallerViolation }
+	return r.Halted == 0 && !slices.ContainsFunc(r.Caveats, isOfEvent)
 }
 
 // withoutTime returns the options of a search that follows another, which has begun at some time.
@@ -96,10 +97,10 @@ func withoutTime(o Options, began time.Time) Options {
 	return o
 }
 
-// follow adds to the report of an effort with the limit 0 what the effort before it has done.
+// follow adds to the report of a search with the limit 0 what the search before it has done.
 func (r *Report) follow(first *Report) {
 	r.Seconds += first.Seconds
-	if r.Effort != nil {
+	if r.Effort != nil && first.Effort != nil {
 		r.Effort.Spent += first.Effort.Spent
 	}
 	if r.Violation == nil {
@@ -131,23 +132,44 @@ func canRepeatAtOnce(sys *model.System, o Options) bool {
 	return isWhole && !o.StableCounts && canLowerLimit(sys)
 }
 
-// endsAtDepth reports whether a search that only looks for a violation has found none within its depth.
-func endsAtDepth(r *Report, o Options) bool {
-	return !o.KeepGoing && r.Verdict != Violated && r.EndedBy().Name == BoundDepth
-}
-
-// violationAtOnce returns the report of a search with the limit 0 if that has a violation, and otherwise
-// the first report. Its paths have no moves of the kind Reconnect, so the same depth reaches further.
-// Without this, a depth that has found a bug with v0.1.9 could pass.
-func violationAtOnce(ctx context.Context, sys model.System, o Options, first *Report) *Report {
+// repeatAtOnce returns the report of Explore, given that of a search with the default limit that has
+// begun at some time. Where the default limit has cost a result of v0.1.9, it searches again with the limit 0.
+func repeatAtOnce(ctx context.Context, sys model.System, o Options, began time.Time, first *Report) (*Report, error) {
+	if !canRepeatAtOnce(&sys, o) || first.MaxBehind != nil { // a checkpoint can have its own limit
+		return first, nil
+	}
 	sys.MaxBehind = new(0)
+	o = withoutTime(o, began)
+	if o.Resume == "" && panicsAtIdleBreak(&sys, first) {
+		second, err := exploreIn(ctx, sys, o, withPlainRuns)
+		noteIdleBreak(second)
+		return second, err
+	}
+	if !endsAtSize(first, o) {
+		return first, nil
+	}
 	o.Resume, o.Checkpoint = "", "" // these are of the first search
 	second, err := exploreIn(ctx, sys, o, withPlainRuns)
-	if err != nil || second.Violation == nil {
-		return first
+	if err != nil {
+		return first, nil
 	}
-	second.Seconds += first.Seconds
-	return second
+	isProved := second.Verdict == Holds && hasNoEvent(first)
+	if !isProved && second.Violation == nil {
+		return first, nil
+	}
+	second.follow(first)
+	return second, nil
+}
+
+// endsAtSize reports whether a limit on the depth or the states has ended a search without a violation.
+// With a MaxBehind of 0, there are fewer states, and paths lack the moves of the kind Reconnect. So the
+// same limit can suffice there. A search with a checkpoint goes on instead.
+func endsAtSize(r *Report, o Options) bool {
+	if o.KeepGoing || r.Verdict == Violated {
+		return false
+	}
+	end := r.EndedBy().Name
+	return end == BoundDepth || end == BoundStates && o.Search != Random && o.Checkpoint == ""
 }
 
 // panicsAtIdleBreak reports whether a search has ended because the observer has got a model.Break,

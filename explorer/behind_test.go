@@ -324,6 +324,21 @@ func TestAReconnectHidesNoViolationBeyondTheDepth(t *testing.T) {
 	}
 }
 
+func TestALimitOfStatesCanSufficeForTheLimit0(t *testing.T) {
+	sys := twoGreetings()
+	sys.Properties = []model.Property{greetingsAtMost(2)}
+	atOnce := sys
+	atOnce.MaxBehind = new(0)
+	states := exploreWhole(t, atOnce, explorer.Options{}).States
+	r := exploreWhole(t, sys, explorer.Options{MaxStates: states + 1})
+	if r.Verdict != explorer.Holds || !slices.Equal(r.Assumptions, []string{breaksAtOnce}) {
+		t.Errorf("the verdict is %s, assuming %q", r.Verdict, r.Assumptions)
+	}
+	if r := exploreWhole(t, sys, explorer.Options{MaxStates: states / 2}); r.Verdict != explorer.Incomplete || r.MaxBehind != nil {
+		t.Errorf("with half of the states, the verdict is %s, with the flags %q", r.Verdict, r.Flags())
+	}
+}
+
 func TestAnObserverOfLostMessagesGetsTheLimit0(t *testing.T) {
 	withLimit := func(greetings int) model.System {
 		sys := twoGreetings()

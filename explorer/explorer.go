@@ -91,19 +91,10 @@ func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) 
 	defer finish()
 	began := time.Now()
 	r, err := exploreIn(ctx, sys, o, withPlainRuns)
-	if err != nil || !canRepeatAtOnce(&sys, o) || r.MaxBehind != nil { // a checkpoint can have its own limit
+	if err != nil {
 		return r, err
 	}
-	if o.Resume == "" && panicsAtIdleBreak(&sys, r) {
-		sys.MaxBehind = new(0)
-		r, err = exploreIn(ctx, sys, withoutTime(o, began), withPlainRuns)
-		noteIdleBreak(r)
-		return r, err
-	}
-	if endsAtDepth(r, o) {
-		return violationAtOnce(ctx, sys, withoutTime(o, began), r), nil
-	}
-	return r, nil
+	return repeatAtOnce(ctx, sys, o, began, r)
 }
 
 func exploreIn(ctx context.Context, sys model.System, o Options, mode mode) (*Report, error) {
