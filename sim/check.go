@@ -47,7 +47,7 @@ func Check(t *testing.T, o Options, setup func(w *World)) {
 
 // Report is the result of Explore.
 type Report struct {
-	Executions int    // up to the first violation
+	Executions int    // up to the first violation; as in Options.Executions, without those that stall a nested read lock
 	Property   string // that is violated, or ""
 	Reason     string
 	Text       string // what Check would print
@@ -71,9 +71,9 @@ func Explore(t *testing.T, o Options, setup func(w *World)) (Report, error) {
 	r, err := s.search()
 	switch {
 	case err != nil:
-		return Report{Executions: r.Executions}, s.explain(err)
+		return Report{Executions: r.Planned()}, s.explain(err)
 	case r.Failure != nil:
-		return Report{r.Executions, r.Failure.Property, r.Failure.Reason, s.Describe(failureOf(r.Failure, foundNote(r)))}, nil
+		return Report{r.Planned(), r.Failure.Property, r.Failure.Reason, s.Describe(failureOf(r.Failure, foundNote(r)))}, nil
 	}
 	lines, passes := s.verdict(r)
 	switch {
@@ -82,7 +82,7 @@ func Explore(t *testing.T, o Options, setup func(w *World)) (Report, error) {
 	case !passes:
 		err = errors.New(lines[0])
 	}
-	return Report{Executions: r.Executions, Text: strings.Join(lines, "\n")}, err
+	return Report{Executions: r.Planned(), Text: strings.Join(lines, "\n")}, err
 }
 
 func (s *session) checker() testcall.Checker[plan.Plan] {

@@ -69,6 +69,9 @@ func TestTheStallOfAReadLockOnlyDelays(t *testing.T) {
 		defer m.RUnlock()
 	}))
 	contains(t, r.Text, "warning: a goroutine read-locks")
+	if r.Executions != 30 {
+		t.Errorf("the report has %d executions, want those of the options", r.Executions)
+	}
 }
 
 // echoesLate returns a client that writes so many bytes to an echo server before it reads any.

@@ -198,7 +198,7 @@ func (s *Search) isDone(r *Report) bool {
 	if s.Progress != nil {
 		s.Progress(r)
 	}
-	hasAllExecutions := s.Executions > 0 && r.Executions-r.followUps >= s.Executions
+	hasAllExecutions := s.Executions > 0 && r.Planned() >= s.Executions
 	hasSpentWork := s.Executions == 0 && r.Work >= s.Work
 	if hasAllExecutions || hasSpentWork {
 		return true
@@ -216,6 +216,9 @@ func refusalOf(p plan.Plan, r *world.Result, shape plan.Shape) error {
 	}
 	return nil
 }
+
+// Planned returns the number of executions that count against Search.Executions.
+func (r *Report) Planned() int { return r.Executions - r.followUps }
 
 func (r *Report) add(j job, result *world.Result, plans *planner) {
 	r.Executions++
