@@ -162,6 +162,32 @@ func TestWhatTimeExcuses(t *testing.T) {
 	}
 }
 
+func TestARateLimitCausesNoAlarmInLongerRuns(t *testing.T) {
+	for name, refuse := range map[string]func(*testing.T){
+		"error": func(t *testing.T) { t.Fatal("too many requests") },
+		"panic": func(*testing.T) { panic("too many requests") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			text := checkCaller(t, 0.2, func(n *scripted) func(model.Move) {
+				burst, last := 0, time.Now()
+				return func(m model.Move) {
+					if time.Since(last) > 0 {
+						burst, last = 0, time.Now()
+					}
+					burst++
+					if burst > 20 {
+						refuse(n.t)
+					}
+					if m.Kind == model.Act {
+						n.send()
+					}
+				}
+			})
+			wantIn(t, text, "no difference in", "not judged: ")
+		})
+	}
+}
+
 // quitter is a replier with a second timer, which silently disables both.
 type quitter struct{ replier }
 

@@ -143,7 +143,9 @@ type pause struct{ between, afterLast time.Duration }
 
 // helpfulPause returns a pause with which a difference goes away, or zero.
 func (c *checker) helpfulPause(d *difference) pause {
-	if d.err != nil || d.last().isTorn || !c.canRun() {
+	_, isPanic := d.err.(panicError)
+	isAssertion := isPanic || d.err == errEndsTest // as when a rate limit refuses a burst of events
+	if d.err != nil && !isAssertion || d.last().isTorn || !c.canRun() {
 		return pause{}
 	}
 	next := c.stepAfter(d.sequence)
