@@ -118,7 +118,7 @@ func (c *comparer) runNode(s sequence, all *candidates) (followed int, d *differ
 func (c *comparer) follow(t *testing.T, node adapter, s sequence, all *candidates) (followed int, diff string) {
 	c.coverage.nodes++
 	for i, next := range s.steps {
-		if s.endsAtStrayTimer && c.clock.Load().strayIn > 0 {
+		if s.endsAtStrayTimer && c.isMistimed(next) {
 			return i, ""
 		}
 		c.bubbles.event.Store(int64(i))

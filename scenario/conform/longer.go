@@ -80,7 +80,7 @@ func (s *sampler) tryWhole(part sequence) *difference {
 	s.coverage.longer++
 	part.endsAtStrayTimer = true
 	followed, d := s.compare(part)
-	if d == nil && followed < len(part.steps) && s.clock.Load().strayIn > 0 {
+	if d == nil && followed < len(part.steps) && s.isMistimed(part.steps[followed]) {
 		s.coverage.mistimed++
 	}
 	if d == nil || d.err == errSkips || d.err == errEndsTest && s.bubbles.t.Failed() { // as after a data race

@@ -113,7 +113,7 @@ func TestLongerRunsFindANodeThatGivesUp(t *testing.T) {
 
 func TestTimeCausesNoAlarmInLongerRuns(t *testing.T) {
 	const excused = "not judged: "
-	wantIn(t, checkCaller(t, 0.2, timed(after(0, time.Second), 100*time.Millisecond)), "no difference in", excused)
+	wantIn(t, checkCaller(t, 0.2, timed(after(0, time.Second), 100*time.Millisecond)), "no difference in", "ended where a timer may have fired")
 	wantIn(t, checkCaller(t, 0.2, timed(after(6, 3*time.Second), 0)), "no difference in", excused)
 }
 

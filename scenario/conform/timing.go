@@ -16,8 +16,9 @@ import (
 
 // clock is what has happened to the time of a node, up to its last event.
 type clock struct {
-	now time.Duration
-	due []time.Duration // of its timers
+	now     time.Duration
+	due     []time.Duration // of its timers
+	longest time.Duration   // of its events, apart from the actions of timers
 
 	hasMoved bool
 	movedIn  int // the first event in which time has passed
@@ -41,6 +42,9 @@ func (k clock) after(i int, isTimer, canReadTimers bool) *clock {
 	if due > 1 {
 		k.sharedIn = i
 	}
+	if !isTimer {
+		k.longest = max(k.longest, now-k.now)
+	}
 	k.now = now
 	isKnown := false
 	if canReadTimers {
@@ -52,12 +56,22 @@ func (k clock) after(i int, isTimer, canReadTimers bool) *clock {
 	return &k
 }
 
+// isNearTimer reports whether a timer is due within the time that an event has taken before.
+func (k clock) isNearTimer() bool { return len(k.due) > 0 && k.due[0] <= k.now+k.longest }
+
 // hasStrayTimer reports whether a timer was due in an event that does not stand for it.
 func (k clock) hasStrayTimer() bool { return k.strayIn > 0 || k.sharedIn > 0 }
 
 func (t *table) isTimer(e event) bool {
 	isIt := func(a model.NodeAction) bool { return a.Name == e.Action && a.Kind == model.Timer }
 	return e.Kind == model.Act && slices.ContainsFunc(t.sys.Node(e.To).Actions(), isIt)
+}
+
+// isMistimed reports whether a timer has fired during an event that does not stand for it, or would
+// probably do so in the next step. That timer could be a watchdog, whose failure no check can excuse.
+func (c *comparer) isMistimed(next step) bool {
+	k := c.clock.Load()
+	return k.strayIn > 0 || k.isNearTimer() && !c.isTimer(next.event)
 }
 
 // mayComeFromTime reports whether a right node can have a difference, because of when it got its events.
