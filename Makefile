@@ -151,7 +151,7 @@ foreign: ## the examples that check the systems of others
 	CAULK_LONG=1 go run ./cmd/caulk check -C examples/clusters -vet=off -timeout 20m ./...
 
 workers: ## services whose timers fire very often
-	CAULK_LONG=1 .ci/atleast 4 go -C service/internal/testonly/cases $(TEST) -run 'Ticks|BacklogOf' -skip Controlled .
+	CAULK_LONG=1 .ci/atleast 5 go -C service/internal/testonly/cases $(TEST) -run 'Ticks|BacklogOf|CheapLoops' -skip Controlled .
 
 systems: ## etcd, NATS, libp2p and the brokers run under sim as they are
 	@for m in $(SYSTEMS); do go -C $$m mod tidy -diff && go run ./cmd/caulk check -C $$m -vet=all ./... || exit; done

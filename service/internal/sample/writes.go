@@ -18,6 +18,9 @@ import (
 // recoveryWork is the work that loops get after such a fault. With two clients of River, that is about a minute.
 const recoveryWork history.Work = 1_500_000
 
+// recoveryMoves ends that wait sooner if calls are cheap. Without it, TestCheapLoopsLeaveWorkForOtherExecutions fails.
+const recoveryMoves = 2_000
+
 // writeKey tells writes apart by the code that makes them, because all scripts of Redis have one method. The commits of a
 // connection are one operation, so the statement before a commit counts, too.
 type writeKey struct{ stack, statement uint64 }
@@ -154,8 +157,11 @@ func (x *execution) runWrite(fault rules.Move) {
 
 // awaitRecovery gives the loops time to repair the fault at a write. Then it ends a hold, whose late steps can do harm.
 func (t *tails) awaitRecovery(x *execution) Ending {
-	isPolling := x.pollUntil(recoveryWork, never)
-	if isPolling && x.Last().HasHolds() {
+	moves, work := len(x.Moves), x.work()
+	isPolling := x.goOn(func() bool {
+		return len(x.Moves)-moves > recoveryMoves || x.hasOnlyLoops() && x.work()-work > recoveryWork
+	})
+	if isPolling && (x.Last().HasHolds() || !x.hasOnlyLoops()) {
 		x.hurry()
 		isPolling = x.pollUntil(shortestTail, never)
 	}

@@ -292,3 +292,34 @@ func TestTimerAtLateEffect(t *testing.T) {
 	}
 	holds(t, plain{Fakes: fakes{rows}, Faults: &service.Faults{Crashes: 1}, Jobs: jobs{job("update", update)}})
 }
+
+// Each write of the loop gets two long executions, whose calls cost almost no work.
+func TestCheapLoopsLeaveWorkForOtherExecutions(t *testing.T) {
+	longtest.Require(t)
+	bank := service.NewExternal[int]("bank")
+	poll := func(ctx context.Context) {
+		bank.Request(ctx, "A", "", 1)
+		bank.Request(ctx, "B", "", 1)
+		bank.Request(ctx, "C", "", 1)
+		bank.Request(ctx, "D", "", 1)
+		bank.Request(ctx, "E", "", 1)
+		bank.Request(ctx, "F", "", 1)
+	}
+	pay := func(ctx context.Context) error {
+		for amount := range 3 {
+			bank.Request(ctx, "Pay", "", amount)
+		}
+		return nil
+	}
+	r, _ := service.Explore(t, plain{
+		New:    background(time.Second, poll),
+		Fakes:  fakes{bank},
+		Faults: &service.Faults{Crashes: 2, Timeouts: 2},
+		Jobs:   jobs{job("first", pay), job("second", pay)},
+		Effort: 1,
+	})
+	notes := strings.Join(r.Notes, "\n")
+	if r.Verdict != explorer.Incomplete || !strings.Contains(notes, "random executions") || strings.Contains(notes, "so few executions") {
+		t.Errorf("the verdict is %s, want a sample with enough random executions:\n%s", r.Verdict, notes)
+	}
+}
