@@ -373,6 +373,10 @@ func TestRandomSystemsRunAlikeAsPlainGo(t *testing.T) {
 		if sys.Observer == nil {
 			sys.Observer = model.Observe([]int{}, func(none []int, _ model.Event) []int { return none })
 		}
+		if sys.Network == model.TCP { // with the default, only Explore would follow an incomplete search with a second one
+			limit, _ := sys.Behind()
+			sys.MaxBehind = &limit
+		}
 		o := explorer.Options{MaxStates: 200, Workers: 1, CheapLabels: true}
 		searched := explore(t, sys, o)
 		if diff := cmp.Diff(render(t, searched), render(t, exploreWhole(t, sys, o))); diff != "" {
