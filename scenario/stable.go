@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/model"
 )
@@ -51,7 +50,7 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 
 // hasLateEnds reports whether Options.StableCounts would lower the MaxBehind of a case to 0.
 func hasLateEnds(c Case) bool {
-	return c.System.MaxBehind == nil && c.Options.Resume == "" && c.System.Check() == nil && call.HasLateEnds(&c.System)
+	return c.System.MaxBehind == nil && c.Options.Resume == "" && c.System.Check() == nil && model.Reconnect.Concerns(&c.System, 1)
 }
 
 // losesFinding reports whether the second search of a case has missed a violation or an "untested"

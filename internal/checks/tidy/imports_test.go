@@ -28,6 +28,7 @@ var inward = []string{
 	"internal/agent/version",
 	"internal/agent/connection",
 	"model",
+	"internal/agent/tcp",
 	"internal/values/heap",
 	"internal/sys/wholefile",
 	"internal/textfile",
@@ -179,9 +180,9 @@ var importsOnly = map[string][]string{
 	"explorer/internal/stateset":   {},
 	"explorer/internal/checkpoint": {"internal/sys/wholefile"},
 	"internal/sys/memory":          {},
-	"explorer/internal/local":      {"model", "internal/agent/connection", "internal/values/canonical", "internal/call", "explorer/internal/stateset"},
+	"explorer/internal/local":      {"model", "internal/agent/connection", "internal/agent/tcp", "internal/values/canonical", "internal/call", "explorer/internal/stateset"},
 	"explorer/internal/reduce":     {"model", "explorer/internal/stateset", "explorer/internal/local"},
-	"explorer/internal/packed":     {"model", "internal/agent/choice", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
+	"explorer/internal/packed":     {"model", "internal/agent/choice", "internal/agent/tcp", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
 	"runner": {"model", "internal/agent/audit", "internal/printable", "internal/sys/hostname", "internal/sys/shell", "internal/agent/smaller", "internal/call", "internal/values/canonical", "internal/agent/machine", "internal/agent/unchecked", "internal/values/patch", "internal/sys/wholefile", "internal/textfile", "trace"},
 	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/agent/renamed", "internal/agent/rolling", "internal/show/timeouts", "internal/agent/smaller", "internal/harness/debug", "internal/harness/recheck", "explorer", "internal/show/caveats", "internal/show/knob", "internal/show/wording", "internal/show/digraph", "internal/show/reported", "internal/harness/outcome",
@@ -213,6 +214,9 @@ func checkImports(t *testing.T, p *packages.Package) {
 	for path := range p.Imports {
 		if dir := dirOf(path); dir != path {
 			to := layer(dir)
+			if to < 0 { // the check of that package reports it
+				continue
+			}
 			if slices.Contains(strategies, name) && slices.Contains(strategies, dir) {
 				t.Errorf("%s does not import %s: only package search connects strategies", p.PkgPath, dir)
 			}
