@@ -38,7 +38,13 @@ func TestCheckpointsOfReleases(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			want := render(t, explore(t, sys, explorer.Options{}))
+			// On tcp, a search that goes on keeps the rule of its release, and says so.
+			keepsOldRule := sys.Network == model.TCP && !strings.Contains(file, "again-")
+			fresh := sys
+			if keepsOldRule {
+				fresh.MaxBehind = new(0)
+			}
+			want := render(t, explore(t, fresh, explorer.Options{}))
 			o := explorer.Options{Resume: file, Properties: saved.Properties}
 			reports := []*explorer.Report{explore(t, sys, o)}
 			if strings.Contains(file, "mark") || strings.Contains(file, "zab") {
@@ -50,7 +56,8 @@ func TestCheckpointsOfReleases(t *testing.T) {
 			}
 			for _, r := range reports {
 				again := len(r.Notes) == 1 && strings.Contains(r.Notes[0], "searched again")
-				if again != strings.Contains(file, "again-") {
+				namesOldRule := len(r.Notes) == 1 && strings.Contains(r.Notes[0], "a new search checks more")
+				if again != strings.Contains(file, "again-") || namesOldRule != keepsOldRule {
 					t.Errorf("the notes are %q", r.Notes)
 				}
 				r.Notes = []string{}
