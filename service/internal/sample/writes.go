@@ -158,7 +158,12 @@ func (x *execution) runWrite(fault rules.Move) {
 // awaitRecovery gives the loops time to repair the fault at a write. Then it ends a hold, whose late steps can do harm.
 func (t *tails) awaitRecovery(x *execution) Ending {
 	moves, work := len(x.Moves), x.work()
+	// A held request must still arrive after the wait, even if its caller has given up. Otherwise TestClaim of examples/incidents misses its bug.
+	holdEnds := x.Last().Now + x.Rules.Assume.RequestLifetime/2
 	isPolling := x.goOn(func() bool {
+		if x.Last().HasHolds() && x.Last().Now > holdEnds {
+			return true
+		}
 		return len(x.Moves)-moves > recoveryMoves || x.hasOnlyLoops() && x.work()-work > recoveryWork
 	})
 	if isPolling && (x.Last().HasHolds() || !x.hasOnlyLoops()) {
