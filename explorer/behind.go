@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/checkpoint"
 	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -16,14 +17,9 @@ import (
 // This file chooses model.System.MaxBehind where a search cannot have the default: for the counts
 // and the checkpoints of earlier releases, and for a proof that is too large.
 
-// canLowerLimit reports whether the limit of a system is the default, and is above 0.
-func canLowerLimit(sys *model.System) bool {
-	return sys.MaxBehind == nil && sys.Check() == nil && call.HasLateEnds(sys)
-}
-
 // withStableLimit applies Options.StableCounts to a system.
 func withStableLimit(sys model.System, o Options) model.System {
-	if o.StableCounts && o.Resume == "" && canLowerLimit(&sys) {
+	if o.StableCounts && o.Resume == "" && smaller.CanLowerBehind(&sys) {
 		sys.MaxBehind = new(0)
 	}
 	return sys
@@ -36,7 +32,7 @@ const resumedAtOnce = "the checkpoint is of a search in which a connection break
 // withLimitOfCheckpoint gives a system the limit of the search that it resumes, unless it has its own.
 // It reports whether that limit is 0. An error in the checkpoint is left to the search.
 func withLimitOfCheckpoint(sys model.System, o Options) (_ model.System, isAtOnce bool, err error) {
-	if o.Resume == "" || !canLowerLimit(&sys) {
+	if o.Resume == "" || !smaller.CanLowerBehind(&sys) {
 		return sys, false, nil
 	}
 	var h bfs.Header
@@ -66,7 +62,7 @@ const provedAtOnce = "the proof was too large if each end of a connection notice
 // deservesLowerLimit reports whether an effort should go on with a proof for the limit 0. Without an
 // aim, that takes a forecast: the lower limit makes a proof some times smaller, but not a hopeless one possible.
 func deservesLowerLimit(sys *model.System, o Options, r *Report) bool {
-	if !canLowerLimit(sys) || !isUndecided(r) {
+	if !smaller.CanLowerBehind(sys) || !isUndecided(r) {
 		return false
 	}
 	hasForecast := r.Effort.Remedy != nil && r.Effort.Remedy.Forecast != nil
@@ -112,7 +108,7 @@ func (r *Report) follow(first *Report) {
 // a bug that needs no late end can be proved fixed so.
 func proveFixAtOnce(first *TwinsReport, broken, fixed Twin, explore func(broken, fixed Twin) (*TwinsReport, error)) (*TwinsReport, error) {
 	isOpen := first.Proof == nil && first.Fixed != nil && isUndecided(first.Fixed)
-	if !isOpen || !canLowerLimit(&broken.System) || !canLowerLimit(&fixed.System) {
+	if !isOpen || !smaller.CanLowerBehind(&broken.System) || !smaller.CanLowerBehind(&fixed.System) {
 		return first, nil
 	}
 	broken.System.MaxBehind, fixed.System.MaxBehind = new(0), new(0)
@@ -129,7 +125,7 @@ func proveFixAtOnce(first *TwinsReport, broken, fixed Twin, explore func(broken,
 // limit 0. All parts of a divided search must have the same limit.
 func canRepeatAtOnce(sys *model.System, o Options) bool {
 	isWhole := o.Group == nil && o.Shard == Shard{}
-	return isWhole && !o.StableCounts && canLowerLimit(sys)
+	return isWhole && !o.StableCounts && smaller.CanLowerBehind(sys)
 }
 
 // repeatAtOnce returns the report of Explore, given that of a search with the default limit that has

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/model"
 )
@@ -50,7 +51,7 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 
 // hasLateEnds reports whether Options.StableCounts would lower the MaxBehind of a case to 0.
 func hasLateEnds(c Case) bool {
-	return c.System.MaxBehind == nil && c.Options.Resume == "" && c.System.Check() == nil && model.Reconnect.Concerns(&c.System, 1)
+	return c.Options.Resume == "" && smaller.CanLowerBehind(&c.System)
 }
 
 // losesFinding reports whether the second search of a case has missed a violation or an "untested"
