@@ -4,6 +4,7 @@ package service
 // command line itself is tested in cli/testdata/script/service.txtar.
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"slices"
@@ -145,4 +146,33 @@ func TestResumeAndGroupSearchAgain(t *testing.T) {
 	if !same || r.States != fresh.States || !strings.Contains(notes, "started again") || !strings.Contains(notes, "searched alone") {
 		t.Errorf("%d states:\n%s\nwant %d, and two notes after\n%s", r.States, story, fresh.States, want)
 	}
+}
+
+func TestResumeKeepsTheCheckpointOfAnotherSearch(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "checkpoint")
+	other := model.System{Agents: []model.Node{model.Of(counting{})}}
+	if _, err := explorer.Explore(t.Context(), other, explorer.Options{Checkpoint: file, MaxStates: 30}); err != nil {
+		t.Fatal(err)
+	}
+	before, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	test := oldService("acknowledgement")
+	test.Options = explorer.Options{Resume: file, Checkpoint: file}
+	Explore(t, test)
+	if after, err := os.ReadFile(file); err != nil || !bytes.Equal(before, after) {
+		t.Errorf("the checkpoint has changed; error: %v", err)
+	}
+}
+
+// counting is an agent with endless states.
+type counting struct{}
+
+func (counting) Fresh(self model.ID, _ []model.ID, _ int) (int, []model.Message[int]) {
+	return 0, model.Send(self, 0)
+}
+
+func (counting) Receive(n int, m model.Message[int]) (int, []model.Message[int]) {
+	return n + 1, m.Reply(0)
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/setup"
 	"github.com/caulk-go/caulk/service/internal/verdict"
@@ -123,7 +124,8 @@ func useCheckpoints(name string, test *setup.Test, o explorer.Options) error {
 			return err
 		}
 	}
-	if o.Checkpoint == "" {
+	// The resumed file can have the progress of a search of agents, and a new checkpoint would have none.
+	if o.Checkpoint == "" || wholefile.IsSame(o.Resume, o.Checkpoint) {
 		return nil
 	}
 	_, err := explorer.Explore(context.Background(), *standIn(name, test), explorer.Options{
