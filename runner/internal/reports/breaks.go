@@ -89,8 +89,8 @@ func (b *Breaks) spend(peer model.ID, why string) {
 	}
 }
 
-// LacksProtocol reports a peer whose packets have no numbers of connections.
+// LacksProtocol reports a peer whose packets have no numbers of connections, or that accepts packets and sends none.
 func (b *Breaks) LacksProtocol(peer model.ID) {
-	b.r.Add(faultOf(model.Disconnects), fmt.Sprintf("agent %d sends no heartbeats, so agent %d can miss a break of their connection, which no search tries: "+
-		"give it a build in which an agent has the method Disconnected", peer, b.r.Self))
+	b.r.Add(faultOf(model.Disconnects), fmt.Sprintf("agent %d sends no heartbeats that arrive, so agent %d can miss a break of their connection, which no search tries: "+
+		"check that agent %[1]d can reach this node, and that an agent in its build has the method Disconnected", peer, b.r.Self))
 }
