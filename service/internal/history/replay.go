@@ -170,16 +170,18 @@ func (t *Table) investigate(first deviation) {
 		all.add(d, isDisturbed)
 		all.isConcurrent = t.err == nil && t.live.process.Concurrent()
 	}
-	isUsual := all.agreeOn
+	usual, agree := all.agreed()
 	switch {
-	case t.Retains() && (isUsual(deviation{}) || isUsual(first)): // the exception can be the doing of another process
+	case !agree:
+		t.fail(t.nondeterminism(first))
+	case t.Retains(): // the exception can be the doing of another process
 		t.Host.Processes.Suspect()
-		if isUsual(first) {
+		if usual.at != nil {
 			t.fail(ErrStale)
 		}
-	case isUsual(deviation{}): // the replay was the exception
-	case isUsual(first) && first.got != nil && (cmp.Or(first.got.Failure, first.got.NewFailure) != nil || t.live.process.Concurrent()):
-		t.fail(staleError{t.nondeterminism(first)}) // the first run was the exception
+	case usual.at == nil: // the replay was the exception
+	case usual.got != nil && (cmp.Or(usual.got.Failure, usual.got.NewFailure) != nil || t.live.process.Concurrent()):
+		t.fail(staleError{t.nondeterminism(usual)}) // the first run was an exception, and the replay can have been another one
 	default:
 		t.fail(t.nondeterminism(first))
 	}
