@@ -37,7 +37,8 @@ func checkFigure(t *testing.T, sys model.System, r *explorer.Report) {
 	source, drawn := dot(t, r.Diagram), textOf(picture)
 	checkSize(t, picture, v.Moves)
 	checkMarks(t, r.Diagram.Figures[1], o)
-	checkMarks(t, figure.RolesOfPath(walk.OfReplay(&sys, o, nil)), o)
+	told := walk.OfReplay(&sys, o, nil)
+	checkMarks(t, figure.RolesOfPath(told), o)
 	arrows := figureArrow.FindAllStringSubmatch(source, -1)
 	if v.LoopFrom != nil && *v.LoopFrom < v.Moves {
 		back := arrows[len(arrows)-1]
@@ -54,6 +55,9 @@ func checkFigure(t *testing.T, sys model.System, r *explorer.Report) {
 			t.Errorf("move %d is the arrow %s", i+1, arrows[i][0])
 		}
 		line := walk.WordsOf(&sys).StepOf(made.Move)
+		if made.Move.Kind == model.Disconnect { // only the whole path shows whether a break does more than lose a message
+			line = told.Steps[i]
+		}
 		if text := fmt.Sprintf("%d. %s: %s", i+1, line.Who, line.What); !strings.Contains(drawn, squeeze(text)) {
 			t.Errorf("the picture lacks %q", text)
 		}

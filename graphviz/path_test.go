@@ -31,10 +31,10 @@ func TestPathsOfAllAlgorithms(t *testing.T) {
 	})
 }
 
-// eachViolation checks the report of every violated algorithm. Quick runs test a move that stays in its box, and a loop.
+// eachViolation checks the report of every violated algorithm. Quick runs test a move that stays in its box, a loop, and a broken connection.
 func eachViolation(t *testing.T, o explorer.Options, check func(*testing.T, model.System, *explorer.Report)) {
 	for _, a := range algos.All() {
-		quick := a.Name == "mark2" || a.Name == "stenning-silent"
+		quick := a.Name == "mark2" || a.Name == "stenning-silent" || a.Name == "stream-gap"
 		if a.Bug == "" || !quick && !longtest.Enabled() {
 			continue
 		}
