@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/checkpoint"
+	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/internal/agent/connection"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/call"
@@ -60,13 +61,15 @@ func withLimitOfCheckpoint(sys model.System, o Options) (_ model.System, isAtOnc
 const provedAtOnce = "the proof was too large if each end of a connection notices a break by itself, so that was only sampled, and showed no violation"
 
 // deservesLowerLimit reports whether an effort should go on with a proof for the limit 0. Without an
-// aim, that takes a forecast: the lower limit makes a proof some times smaller, but not a hopeless one possible.
-func deservesLowerLimit(sys *model.System, o Options, r *Report) bool {
+// aim, that takes a forecast: the lower limit makes a proof smaller, but not a hopeless one possible. It saves only
+// states that follow a fault, so it cannot help a system that is too large without faults. Without that rule, the row
+// part/queue of the corpus takes twice the time. The remedy can be nil.
+func deservesLowerLimit(sys *model.System, o Options, r *Report, remedy *effort.Remedy) bool {
 	if !smaller.CanLowerBehind(sys) || !isUndecided(r) {
 		return false
 	}
-	hasForecast := r.Effort.Remedy != nil && r.Effort.Remedy.Forecast != nil
-	return o.Aim == AimAtHolds || o.Aim == NoAim && hasForecast
+	isHopeful := remedy != nil && remedy.Forecast != nil && !remedy.IsHopeless
+	return o.Aim == AimAtHolds || o.Aim == NoAim && isHopeful
 }
 
 // isUndecided reports whether an effort has only run out of work or memory.

@@ -189,13 +189,15 @@ func TestAProofThatIsTooLargeGetsTheLimit0(t *testing.T) {
 	sys := systemOf(model.Of(sender), model.Of(receiver))
 	sys.Network, sys.Wipe, sys.Budgets = model.TCP, []model.ID{1}, map[model.Budget]int{model.Wipes: 40}
 	sys.Properties = []model.Property{always(func(v model.View) bool { return len(v.InFlight()) <= 41 })}
-	r, err := explorer.SpendEffort(t.Context(), sys, explorer.Options{Effort: 1, Aim: explorer.AimAtHolds, Workers: 1}, littleWork)
-	if err != nil {
-		t.Fatal(err)
-	}
-	isSampled := strings.Contains(strings.Join(r.Notes, "\n"), "only sampled")
-	if r.Verdict != explorer.Holds || !slices.Equal(r.Assumptions, []string{breaksAtOnce}) || !isSampled {
-		t.Errorf("the verdict is %s, assuming %q, with the notes %q", r.Verdict, r.Assumptions, r.Notes)
+	for _, aim := range []explorer.Aim{explorer.AimAtHolds, explorer.NoAim} {
+		r, err := explorer.SpendEffort(t.Context(), sys, explorer.Options{Effort: 1, Aim: aim, Workers: 1}, littleWork)
+		if err != nil {
+			t.Fatal(err)
+		}
+		isSampled := strings.Contains(strings.Join(r.Notes, "\n"), "only sampled")
+		if r.Verdict != explorer.Holds || !slices.Equal(r.Assumptions, []string{breaksAtOnce}) || !isSampled {
+			t.Errorf("aim %d: the verdict is %s, assuming %q, with the notes %q", aim, r.Verdict, r.Assumptions, r.Notes)
+		}
 	}
 }
 

@@ -136,7 +136,7 @@ func spendEffort(ctx context.Context, sys model.System, o Options, unit search.W
 		return nil, err
 	}
 	first, err := x.spend(mode)
-	if err != nil || !deservesLowerLimit(&sys, o, first) {
+	if err != nil || !deservesLowerLimit(&sys, o, first, x.remedy) {
 		return first, err
 	}
 	atOnce := sys

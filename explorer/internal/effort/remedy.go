@@ -24,6 +24,8 @@ type Remedy struct {
 
 	Forecast *Forecast // nil if none is within reach
 
+	IsHopeless bool // even without its faults, the system itself is forecast to need more than the effort
+
 	// See explorer.Remedy.
 	Lower             string
 	HasNothingToLower bool
@@ -74,6 +76,7 @@ func (e *Effort) findRemedy() *Remedy {
 	case a.lead != nil:
 		a.addStep(&r)
 		a.addLower(&r)
+		r.IsHopeless = a.lead.ladder.Forecaster().Of(space.WithoutFaults(smaller.Whole())).Work > float64(e.Work)
 	}
 	return &r
 }
