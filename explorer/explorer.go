@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
-	"github.com/caulk-go/caulk/explorer/internal/checkpoint"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
@@ -154,7 +153,7 @@ func spendEffort(ctx context.Context, sys model.System, o Options, unit search.W
 func exploreAgain(ctx context.Context, sys model.System, o Options, mode mode) (*Report, error) {
 	note := "the checkpoint is from an earlier version of caulk, and its states cannot be used: its setting was searched again from the start"
 	if wholefile.IsSame(o.Resume, o.Checkpoint) {
-		kept, err := checkpoint.SetAside(o.Resume)
+		kept, err := wholefile.SetAside(o.Resume)
 		if err != nil {
 			return nil, bfs.CannotResume(o.Resume, fmt.Errorf("%w, and it cannot be kept under another name (%s): write the new checkpoint to another file",
 				bfs.ErrOutdated, wholefile.Bare(err)))

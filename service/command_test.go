@@ -160,9 +160,13 @@ func TestResumeKeepsTheCheckpointOfAnotherSearch(t *testing.T) {
 	}
 	test := oldService("acknowledgement")
 	test.Options = explorer.Options{Resume: file, Checkpoint: file}
-	Explore(t, test)
-	if after, err := os.ReadFile(file); err != nil || !bytes.Equal(before, after) {
-		t.Errorf("the checkpoint has changed; error: %v", err)
+	for _, isOfAnother := range []bool{true, false} { // the second search resumes the file of the first
+		if _, story := Explore(t, test); strings.Contains(story, "is kept as "+file+".old") != isOfAnother {
+			t.Errorf("the checkpoint is of another search: %t, but the story is\n%s", isOfAnother, story)
+		}
+	}
+	if kept, err := os.ReadFile(file + ".old"); err != nil || !bytes.Equal(before, kept) {
+		t.Errorf("the checkpoint is not kept; error: %v", err)
 	}
 }
 

@@ -3,9 +3,7 @@ package checkpoint
 import (
 	"errors"
 	"io"
-	"io/fs"
 	"os"
-	"strconv"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
@@ -84,29 +82,4 @@ func (k *Keeper) Failure() error {
 		return nil
 	}
 	return k.err
-}
-
-// SetAside gives a checkpoint a second name that is not in use, NAME.old or NAME.old2 and so on, and
-// returns it. The first name stays until a new checkpoint takes it, if the file system has links.
-func SetAside(name string) (string, error) {
-	name = wholefile.Follow(name)
-	for n := 1; ; n++ {
-		kept := name + ".old"
-		if n > 1 {
-			kept += strconv.Itoa(n)
-		}
-		_, err := os.Lstat(kept)
-		switch {
-		case err == nil && wholefile.IsSame(name, kept): // an earlier search has ended before its first checkpoint
-			return kept, nil
-		case err == nil:
-			continue
-		case !errors.Is(err, fs.ErrNotExist):
-			return "", err
-		}
-		if os.Link(name, kept) == nil {
-			return kept, nil
-		}
-		return kept, os.Rename(name, kept)
-	}
 }

@@ -105,8 +105,12 @@ func Prepare(name string, test *setup.Test, o *explorer.Options) (notes []string
 		notes = append(notes, "processes cannot share the states of a service: this one searched alone")
 	}
 	if self == 0 {
-		if err := useCheckpoints(name, test, *o); err != nil {
+		kept, err := useCheckpoints(name, test, *o)
+		if err != nil {
 			return nil, err
+		}
+		if kept != "" {
+			notes = append(notes, "the checkpoint was of another search, and is kept as "+kept)
 		}
 	}
 	o.Checkpoint = ""
@@ -118,20 +122,27 @@ func Prepare(name string, test *setup.Test, o *explorer.Options) (notes []string
 }
 
 // useCheckpoints checks the file of Options.Resume, and writes that of Options.Checkpoint, which belongs to the standIn.
-func useCheckpoints(name string, test *setup.Test, o explorer.Options) error {
+// If that replaces the progress of a search of agents, it returns the name under which the old file is kept.
+func useCheckpoints(name string, test *setup.Test, o explorer.Options) (kept string, err error) {
+	const statesOfStandIn = 1
+	var resumed explorer.Checkpoint
 	if o.Resume != "" {
-		if _, err := explorer.ReadCheckpoint(o.Resume); err != nil {
-			return err
+		if resumed, err = explorer.ReadCheckpoint(o.Resume); err != nil {
+			return "", err
 		}
 	}
-	// The resumed file can have the progress of a search of agents, and a new checkpoint would have none.
-	if o.Checkpoint == "" || wholefile.IsSame(o.Resume, o.Checkpoint) {
-		return nil
+	if o.Checkpoint == "" {
+		return "", nil
 	}
-	_, err := explorer.Explore(context.Background(), *standIn(name, test), explorer.Options{
-		Search: o.Search, Properties: o.Properties, KeepGoing: o.KeepGoing, Checkpoint: o.Checkpoint, MaxStates: 1,
+	if resumed.States > statesOfStandIn && wholefile.IsSame(o.Resume, o.Checkpoint) {
+		if kept, err = wholefile.SetAside(o.Resume); err != nil {
+			return "", wholefile.CannotWrite(o.Checkpoint, err)
+		}
+	}
+	_, err = explorer.Explore(context.Background(), *standIn(name, test), explorer.Options{
+		Search: o.Search, Properties: o.Properties, KeepGoing: o.KeepGoing, Checkpoint: o.Checkpoint, MaxStates: statesOfStandIn,
 	})
-	return err
+	return kept, err
 }
 
 // standIn returns a system with the setting of a test, and the names of its properties. Those of Test.Properties are the last.
