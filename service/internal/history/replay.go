@@ -172,7 +172,7 @@ func (t *Table) investigate(first deviation) {
 	}
 	usual, agree := all.agreed()
 	switch {
-	case !agree:
+	case !agree || usual != first && usual.at != nil: // a third result can come from package-level state that has changed for good
 		t.fail(t.nondeterminism(first))
 	case t.Retains(): // the exception can be the doing of another process
 		t.Host.Processes.Suspect()
@@ -180,8 +180,8 @@ func (t *Table) investigate(first deviation) {
 			t.fail(ErrStale)
 		}
 	case usual.at == nil: // the replay was the exception
-	case usual.got != nil && (cmp.Or(usual.got.Failure, usual.got.NewFailure) != nil || t.live.process.Concurrent()):
-		t.fail(staleError{t.nondeterminism(usual)}) // the first run was an exception, and the replay can have been another one
+	case first.got != nil && (cmp.Or(first.got.Failure, first.got.NewFailure) != nil || t.live.process.Concurrent()):
+		t.fail(staleError{t.nondeterminism(first)}) // the first run was the exception
 	default:
 		t.fail(t.nondeterminism(first))
 	}
