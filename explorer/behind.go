@@ -62,7 +62,7 @@ const provedAtOnce = "the proof was too large if each end of a connection notice
 
 // deservesLowerLimit reports whether an effort should go on with a proof for the limit 0. Without an
 // aim, that takes a forecast: the lower limit makes a proof smaller, but not a hopeless one possible. It saves only
-// states that follow a fault, so it cannot help a system that is too large without faults. Without that rule, the row
+// states that follow a break, so it cannot help a system that is too large without breaks. Without that rule, the row
 // part/queue of the corpus takes twice the time. The remedy can be nil.
 func deservesLowerLimit(sys *model.System, o Options, r *Report, remedy *effort.Remedy) bool {
 	if !smaller.CanLowerBehind(sys) || !isUndecided(r) {

@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -102,6 +103,16 @@ func (a advisor) addStep(r *Remedy) {
 		}
 		return
 	}
+}
+
+// isHopeless returns Remedy.IsHopeless. An upgrade breaks connections too, and no smaller setting lacks it.
+func (a advisor) isHopeless() bool {
+	setting := a.space.WithoutFaults(smaller.Whole())
+	sys, err := a.space.System(setting)
+	if err != nil || call.HasLateEnds(&sys) {
+		return false
+	}
+	return a.lead.ladder.Forecaster().Of(setting).Work > float64(a.effort.Work)
 }
 
 // memoryOf returns that of the whole process in a proof: the program, the winning search, and the

@@ -12,8 +12,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Remedy says what would tell more than an effort that has ended without a proof. No verdict
-// depends on it.
+// Remedy says what would tell more than an effort that has ended without a proof. The
+// verdict of that effort does not depend on it.
 type Remedy struct {
 	Growing string // a value that seems to grow without end, or ""
 	PilesUp bool   // the number of copies of a message does
@@ -24,7 +24,7 @@ type Remedy struct {
 
 	Forecast *Forecast // nil if none is within reach
 
-	IsHopeless bool // even without its faults, the system itself is forecast to need more than the effort
+	IsHopeless bool // the system itself is forecast to need more than the effort even if no connection can break
 
 	// See explorer.Remedy.
 	Lower             string
@@ -76,7 +76,7 @@ func (e *Effort) findRemedy() *Remedy {
 	case a.lead != nil:
 		a.addStep(&r)
 		a.addLower(&r)
-		r.IsHopeless = a.lead.ladder.Forecaster().Of(space.WithoutFaults(smaller.Whole())).Work > float64(e.Work)
+		r.IsHopeless = a.isHopeless()
 	}
 	return &r
 }

@@ -293,5 +293,5 @@ func withValues(flags []string, name string) (some []string) {
 
 // CanLowerBehind reports whether a system is valid, leaves model.System.MaxBehind at its default, and has fewer moves with the limit 0.
 func CanLowerBehind(sys *model.System) bool {
-	return sys.MaxBehind == nil && sys.Check() == nil && model.Reconnect.Concerns(sys, 1)
+	return sys.MaxBehind == nil && sys.Check() == nil && call.HasLateEnds(sys)
 }
