@@ -1,5 +1,7 @@
 package history
 
+import "slices"
+
 // repeats are the results of many replays of one history, which has deviated before.
 type repeats struct {
 	all, undisturbed []deviation
@@ -9,7 +11,6 @@ type repeats struct {
 const (
 	leastRepeats      = 100
 	enoughUndisturbed = 25
-	mostExceptions    = 5 // of the undisturbed replays
 )
 
 func (r *repeats) add(d deviation, isDisturbed bool) {
@@ -33,35 +34,25 @@ func (r *repeats) needMore() bool {
 	if len(r.undisturbed) < enoughUndisturbed {
 		return fewestExceptions(r.all) > 1
 	}
-	// Chance can put two of the runtime's rare exceptions into a hundred replays, so more replays must decide.
-	n := fewestExceptions(r.undisturbed)
-	return n*leastRepeats > len(r.undisturbed) && n <= mostExceptions
+	// One exception in a few replays can be the service's own doing, so more replays must decide.
+	return fewestExceptions(r.undisturbed) == 1 && len(r.undisturbed) < leastRepeats
 }
 
-// usual returns the most frequent result, and how many results differ from it.
-func usual(results []deviation) (d deviation, exceptions int) {
-	counts := map[deviation]int{}
-	for _, result := range results {
-		counts[result]++
-		if counts[result] > counts[d] {
-			d = result
-		}
-	}
-	return d, len(results) - counts[d]
-}
-
+// fewestExceptions returns how many results differ from the usual one. It is exact only up to 1:
+// with at most one exception, the first or the second result is the usual one.
 func fewestExceptions(results []deviation) int {
-	_, exceptions := usual(results)
-	return exceptions
+	return min(exceptions(results, results[0]), exceptions(results, results[1]))
 }
 
-// agreed returns the result of the replays that count, if they have no more exceptions than the runtime can cause:
-// one, or one in leastRepeats of the undisturbed replays.
-func (r *repeats) agreed() (_ deviation, ok bool) {
+func exceptions(results []deviation, usual deviation) int {
+	return len(slices.DeleteFunc(slices.Clone(results), func(d deviation) bool { return d == usual }))
+}
+
+// agreeOn reports whether the replays that count have a result, with at most one exception.
+func (r *repeats) agreeOn(d deviation) bool {
+	counted := r.all
 	if r.isConcurrent && len(r.undisturbed) >= enoughUndisturbed {
-		d, exceptions := usual(r.undisturbed)
-		return d, exceptions <= max(1, len(r.undisturbed)/leastRepeats)
+		counted = r.undisturbed
 	}
-	d, exceptions := usual(r.all)
-	return d, exceptions <= 1
+	return exceptions(counted, d) <= 1
 }

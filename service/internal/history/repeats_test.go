@@ -1,15 +1,12 @@
 package history
 
-import (
-	"slices"
-	"testing"
-)
+import "testing"
 
 func TestRepeatsOnABusyMachine(t *testing.T) {
 	const never = 1 << 30
 	for name, c := range map[string]struct {
 		calmEvery, deviantEvery int
-		alsoDeviant             []int // the numbers of more replays that deviate
+		alsoDeviant             int // the number of one more replay that deviates
 		deviatesWhenCalm        bool
 		hasOneGoroutine         bool
 		wantRepeats             int
@@ -18,11 +15,9 @@ func TestRepeatsOnABusyMachine(t *testing.T) {
 		"an idle machine":            {calmEvery: 2, deviantEvery: 7, wantRepeats: 100, wantAgreement: true},
 		"a busy machine":             {calmEvery: 20, deviantEvery: 7, wantRepeats: 500, wantAgreement: true},
 		"harmless disturbances":      {calmEvery: 20, deviantEvery: never, wantRepeats: 100, wantAgreement: true},
-		"the service's own doing":    {calmEvery: 20, deviantEvery: 7, deviatesWhenCalm: true, wantRepeats: 840},
-		"its own doing, but rarely":  {calmEvery: 20, deviantEvery: 13, deviatesWhenCalm: true, wantRepeats: 1560},
-		"one exception in a hundred": {calmEvery: 20, deviantEvery: 7, alsoDeviant: []int{40}, wantRepeats: 2000, wantAgreement: true},
-		"two exceptions by chance":   {calmEvery: 1, deviantEvery: never, alsoDeviant: []int{40, 41}, wantRepeats: 200, wantAgreement: true},
-		"two in every hundred":       {calmEvery: 1, deviantEvery: 50, deviatesWhenCalm: true, wantRepeats: 300},
+		"the service's own doing":    {calmEvery: 20, deviantEvery: 7, deviatesWhenCalm: true, wantRepeats: 500},
+		"its own doing, but rarely":  {calmEvery: 20, deviantEvery: 13, deviatesWhenCalm: true, wantRepeats: 520},
+		"one exception in a hundred": {calmEvery: 20, deviantEvery: 7, alsoDeviant: 40, wantRepeats: 2000, wantAgreement: true},
 		"no replay is undisturbed":   {calmEvery: never, deviantEvery: 7, wantRepeats: 100},
 		"no order can be disturbed":  {calmEvery: 20, deviantEvery: 7, hasOneGoroutine: true, wantRepeats: 100},
 	} {
@@ -32,13 +27,12 @@ func TestRepeatsOnABusyMachine(t *testing.T) {
 			canDeviate := isDisturbed || c.deviatesWhenCalm
 			isDue := canDeviate && i%c.deviantEvery == 0
 			var d deviation
-			if isDue || slices.Contains(c.alsoDeviant, i) {
+			if isDue || i == c.alsoDeviant {
 				d.at = new(Node)
 			}
 			r.add(d, isDisturbed)
 		}
-		usual, agree := r.agreed()
-		agree = agree && usual.at == nil
+		agree := r.agreeOn(deviation{})
 		if len(r.all) != c.wantRepeats || agree != c.wantAgreement {
 			t.Errorf("%s: %d replays, which agree: %t; want %d and %t", name, len(r.all), agree, c.wantRepeats, c.wantAgreement)
 		}

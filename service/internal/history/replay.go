@@ -159,6 +159,10 @@ type staleError struct{ error }
 
 func (staleError) Unwrap() error { return ErrStale }
 
+// IsDisturbed reports whether an error says that a first run has differed from its replays, as it does if the runtime has changed the order of
+// its goroutines. A new table will probably not have that error.
+func IsDisturbed(err error) bool { return errors.As(err, new(staleError)) }
+
 // investigate finds out why a replay has deviated. Go's runtime changes the order of goroutines now and then: mostly in
 // runs that it is known to have disturbed, and in one of thousands of the others. Anything more frequent is the service's own doing.
 func (t *Table) investigate(first deviation) {
@@ -170,17 +174,15 @@ func (t *Table) investigate(first deviation) {
 		all.add(d, isDisturbed)
 		all.isConcurrent = t.err == nil && t.live.process.Concurrent()
 	}
-	usual, agree := all.agreed()
+	isUsual := all.agreeOn
 	switch {
-	case !agree || usual != first && usual.at != nil: // a third result can come from package-level state that has changed for good
-		t.fail(t.nondeterminism(first))
-	case t.Retains(): // the exception can be the doing of another process
+	case t.Retains() && (isUsual(deviation{}) || isUsual(first)): // the exception can be the doing of another process
 		t.Host.Processes.Suspect()
-		if usual.at != nil {
+		if isUsual(first) {
 			t.fail(ErrStale)
 		}
-	case usual.at == nil: // the replay was the exception
-	case first.got != nil && (cmp.Or(first.got.Failure, first.got.NewFailure) != nil || t.live.process.Concurrent()):
+	case isUsual(deviation{}): // the replay was the exception
+	case isUsual(first) && first.got != nil && (cmp.Or(first.got.Failure, first.got.NewFailure) != nil || t.live.process.Concurrent()):
 		t.fail(staleError{t.nondeterminism(first)}) // the first run was the exception
 	default:
 		t.fail(t.nondeterminism(first))

@@ -159,11 +159,9 @@ func (x *execution) runWrite(fault rules.Move) {
 func (t *tails) awaitRecovery(x *execution) Ending {
 	moves, work := len(x.Moves), x.work()
 	// A held request must still arrive after the wait, even if its caller has given up. Otherwise TestClaim of examples/incidents misses its bug.
-	expiresSoon := func(s rules.Stray) bool {
-		return s.Expires > 0 && s.Expires-x.Last().Now < x.Rules.Assume.RequestLifetime/2
-	}
+	holdEnds := x.Last().Now + x.Rules.Assume.RequestLifetime/2
 	isPolling := x.goOn(func() bool {
-		if x.Last().HasHolds() && slices.ContainsFunc(x.Last().Strays, expiresSoon) {
+		if x.Last().HasHolds() && x.Last().Now > holdEnds {
 			return true
 		}
 		return len(x.Moves)-moves > recoveryMoves || x.hasOnlyLoops() && x.work()-work > recoveryWork

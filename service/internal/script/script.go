@@ -41,6 +41,10 @@ func Execute(t *setup.Test, moves []rules.Move, property string, limit time.Dura
 	if e.Rules.Table.Retains() && e.Rules.Table.Err() != nil {
 		e = follow(t.DirectRules())
 	}
+	// After a search has ended, nothing else would start again.
+	for tries := 0; history.IsDisturbed(e.Rules.Table.Err()) && tries < setup.MaxStale; tries++ {
+		e = follow(t.DirectRules())
+	}
 	return e, Refusal(e)
 }
 
