@@ -47,8 +47,8 @@ type Fault struct {
 // faults contains all kinds of faults, in the order of the flags. The command line, reports and settings
 // read it, so a new fault is a row here, and a row in moveKinds for each of its moves.
 var faults = []Fault{
-	agentFault(Wipes, "wipe", "may be wiped", "wiped", "at most K wipes, over all agents (default: any number)", func(s *System) []ID { return s.Wipe }),
-	agentFault(Restarts, "restart", "may restart", "restarted", "at most K restarts", func(s *System) []ID { return s.Restart }),
+	agentFault(Wipes, "wipe", "may be wiped", noAgent("wiped", "--wipe", "System.Wipe"), "at most K wipes, over all agents (default: any number)", func(s *System) []ID { return s.Wipe }),
+	agentFault(Restarts, "restart", "may restart", noAgent("restarted", "--restart", "System.Restart"), "at most K restarts", func(s *System) []ID { return s.Restart }),
 	{
 		Budget: PowerFailures, Noun: "power failure", Text: "an agent may lose power", ofAgents: true,
 		Help: "at most K restarts that can lose writes which were not synced (default: 0)",
@@ -56,7 +56,7 @@ var faults = []Fault{
 			return require(s.anyBuffers(), "no agent has a method PowerFailure that says which writes it can lose")
 		},
 	},
-	agentFault(Crashes, "crash", "may crash for good", "crashed", "at most K crashes", func(s *System) []ID { return s.Crash }),
+	agentFault(Crashes, "crash", "may crash for good", noAgent("crashed", "--crash", "System.Crash"), "at most K crashes", func(s *System) []ID { return s.Crash }),
 	{
 		Budget: Drops, Noun: "drop", Text: "a message may be lost",
 		Help:    "at most K lost messages, with --lossy",
@@ -94,11 +94,17 @@ func versionFault(b Budget, noun, text, help string) Fault {
 	return f
 }
 
-// agentFault returns a fault that can happen to the agents in a list of the system.
-func agentFault(b Budget, noun, text, participle, help string, agents func(s *System) []ID) Fault {
+// agentFault returns a fault that can happen to the agents in a list of the system. ifEmpty is the
+// error for a budget with an empty list.
+func agentFault(b Budget, noun, text, ifEmpty, help string, agents func(s *System) []ID) Fault {
 	enabled := func(s *System) bool { return len(agents(s)) > 0 }
-	check := func(s *System) error { return require(enabled(s), "no agent may be "+participle) }
+	check := func(s *System) error { return require(enabled(s), ifEmpty) }
 	return Fault{Budget: b, Noun: noun, Help: help, Text: text, Agents: agents, ofAgents: true, enabled: enabled, check: check}
+}
+
+// noAgent returns the error for the budget of a fault that is allowed for no agent. It names the flag and the field that allow the fault.
+func noAgent(participle, flag, field string) string {
+	return fmt.Sprintf("no agent may be %s; list the agents in %s or %s", participle, flag, field)
 }
 
 func require(ok bool, otherwise string) error {
