@@ -283,6 +283,7 @@ func (d *definition) searched(t *testing.T) map[sighting]bool {
 }
 
 func TestTCPAgreesWithItsDefinition(t *testing.T) {
+	collectRarely(t)
 	systems, compared := longtest.Scale[uint64](150, 1000), uint64(0)
 	limit := 1500
 	if longtest.Enabled() {

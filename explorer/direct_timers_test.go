@@ -1,4 +1,4 @@
-package direct_test
+package explorer_test
 
 import (
 	"errors"
@@ -11,32 +11,43 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-type message = model.Message[string]
-
-type waiting struct{ HasTimedOut bool }
+type waiterState struct{ HasTimedOut bool }
 
 // waiter has a timer, is told of broken connections, and has the method Accepts.
 type waiter struct{}
 
-func (waiter) Fresh(model.ID, []model.ID, int) (waiting, []message)       { return waiting{}, nil }
-func (waiter) Receive(s waiting, _ message) (waiting, []message)          { return s, nil }
-func (waiter) Accepts(waiting, message) bool                              { return true }
-func (waiter) Disconnected(s waiting, _ model.Break) (waiting, []message) { return s, nil }
+func (waiter) Fresh(model.ID, []model.ID, int) (waiterState, []model.Message[string]) {
+	return waiterState{}, nil
+}
 
-func (waiter) Actions() []model.Action[waiting, string] {
-	expire := func(s waiting) (waiting, []message, bool) { return waiting{true}, nil, !s.HasTimedOut }
-	return []model.Action[waiting, string]{{Name: "timeout", Kind: model.Timer, Do: expire}}
+func (waiter) Receive(s waiterState, _ model.Message[string]) (waiterState, []model.Message[string]) {
+	return s, nil
+}
+
+func (waiter) Accepts(waiterState, model.Message[string]) bool { return true }
+
+func (waiter) Disconnected(s waiterState, _ model.Break) (waiterState, []model.Message[string]) {
+	return s, nil
+}
+
+func (waiter) Actions() []model.Action[waiterState, string] {
+	expire := func(s waiterState) (waiterState, []model.Message[string], bool) {
+		return waiterState{true}, nil, !s.HasTimedOut
+	}
+	return []model.Action[waiterState, string]{{Name: "timeout", Kind: model.Timer, Do: expire}}
 }
 
 // greeter sends a message when it restarts. That message waits behind the notice of the restart.
 type greeter struct{}
 
-func (greeter) Fresh(model.ID, []model.ID, int) (int, []message) { return 0, nil }
-func (greeter) Receive(s int, _ message) (int, []message)        { return s, nil }
-func (greeter) Persist(s int) int                                { return s }
+func (greeter) Fresh(model.ID, []model.ID, int) (int, []model.Message[string]) { return 0, nil }
 
-func (greeter) Restart(_ model.ID, _ []model.ID, _, kept int) (int, []message) {
-	return kept, []message{{To: 1, Body: "back"}}
+func (greeter) Receive(s int, _ model.Message[string]) (int, []model.Message[string]) { return s, nil }
+
+func (greeter) Persist(s int) int { return s }
+
+func (greeter) Restart(_ model.ID, _ []model.ID, _, kept int) (int, []model.Message[string]) {
+	return kept, []model.Message[string]{{To: 1, Body: "back"}}
 }
 
 // With TimersLast, a timer does not wait for a message behind a notice if the receiver has Accepts.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -19,8 +20,24 @@ import (
 // whatever the search and the number of workers.
 func TestRandomSystems(t *testing.T) { compareMany(t, longtest.Scale[uint64](20, 1000), compareRandom) }
 
+// usualGCPercent is read once, because parallel tests would restore each other's setting.
+var usualGCPercent = sync.OnceValue(func() int {
+	percent := debug.SetGCPercent(100)
+	debug.SetGCPercent(percent)
+	return percent
+})
+
+// collectRarely speeds up a test that makes many small searches. Their heap is so small that the garbage
+// collector would take a third of the time.
+func collectRarely(t *testing.T) {
+	usual := usualGCPercent()
+	debug.SetGCPercent(800)
+	t.Cleanup(func() { debug.SetGCPercent(usual) })
+}
+
 // compareMany compares the systems of the first n seeds.
 func compareMany(t *testing.T, n uint64, compare func(t *testing.T, seed uint64) (whole bool)) {
+	collectRarely(t)
 	if weakHash { // there every search is full of collisions
 		n = (n + 3) / 4
 	}

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/sys/children"
 	"github.com/caulk-go/caulk/model"
 )
@@ -82,6 +83,7 @@ func (s childScript) context(t *testing.T) context.Context {
 }
 
 func TestRoundsDoNotDependOnChildren(t *testing.T) {
+	longtest.RequireOrRace(t)
 	forEachLottery(t, func(t *testing.T, l lottery, want *explorer.Report, last int) {
 		for _, workers := range []int{2, 5} {
 			s := childScript{Lottery: l, Folder: t.TempDir()}

@@ -105,6 +105,7 @@ func wonLate(t *testing.T, isLive bool) (lottery, *explorer.Report) {
 
 // forEachLottery calls a test with the report of one worker, and with the last round that this report needs.
 func forEachLottery(t *testing.T, test func(t *testing.T, l lottery, want *explorer.Report, last int)) {
+	collectRarely(t)
 	for _, isLive := range []bool{false, true} {
 		t.Run(fmt.Sprint("no violation, liveness ", isLive), func(t *testing.T) {
 			l := lottery{IsLive: isLive}
