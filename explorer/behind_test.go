@@ -11,6 +11,8 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/internal/agent/rolling"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -197,6 +199,44 @@ func TestAProofThatIsTooLargeGetsTheLimit0(t *testing.T) {
 		isSampled := strings.Contains(strings.Join(r.Notes, "\n"), "only sampled")
 		if r.Verdict != explorer.Holds || !slices.Equal(r.Assumptions, []string{breaksAtOnce}) || !isSampled {
 			t.Errorf("aim %d: the verdict is %s, assuming %q, with the notes %q", aim, r.Verdict, r.Assumptions, r.Notes)
+		}
+	}
+}
+
+// The system is too large without any fault. With upgrades, no setting is free of breaks, so no forecast can show that.
+func TestAHopelessProofGetsNoSecondEffort(t *testing.T) {
+	longtest.Require(t)
+	for _, hasUpgrades := range []bool{false, true} {
+		a := *wheelwork
+		a.Params = []model.Param{{Name: "wheels", Default: 50, Min: 2, Max: 50, IsSize: true}}
+		a.Make = func(c model.Config) model.System {
+			sys := wheelwork.Make(c)
+			sys.Properties = sys.Properties[:1]
+			sys.Network, sys.Budgets = model.TCP, map[model.Budget]int{model.Disconnects: 1}
+			if !hasUpgrades {
+				return sys
+			}
+			rolled, err := rolling.System(sys, sys, rolling.Options{})
+			if err != nil {
+				t.Error(err)
+			}
+			rolled.Upgrade = []model.ID{2}
+			rolled.Budgets = map[model.Budget]int{model.Upgrades: 1, model.Rollbacks: 0}
+			return rolled
+		}
+		sys, err := a.System(model.Config{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, got, err := explorer.DeservesLowerLimit(t.Context(), sys, explorer.Options{Algorithm: &a}, 4*littleWork)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.Effort == nil || r.Effort.Remedy == nil || r.Effort.Remedy.Forecast == nil {
+			t.Fatalf("upgrades %t: the verdict is %s, without a forecast; notes: %q", hasUpgrades, r.Verdict, r.Notes)
+		}
+		if got != hasUpgrades {
+			t.Errorf("upgrades %t: a second effort follows: %t", hasUpgrades, got)
 		}
 	}
 }

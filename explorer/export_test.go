@@ -64,6 +64,16 @@ func SpendEffort(ctx context.Context, sys model.System, o Options, work int64) (
 	return spendEffort(sweeps.Scope(ctx), sys, o.withDefaults(), search.Work(work), onlyCopies)
 }
 
+// DeservesLowerLimit spends one effort whose unit is some work, and reports whether SpendEffort would go on with the limit 0.
+func DeservesLowerLimit(ctx context.Context, sys model.System, o Options, work int64) (*Report, bool, error) {
+	x, err := spenderWith(ctx, &sys, o, search.Work(work), nil)
+	if err != nil {
+		return nil, false, err
+	}
+	r, err := x.spend(onlyCopies)
+	return r, err == nil && deservesLowerLimit(&sys, o, r, x.remedy), err
+}
+
 func spenderWith(ctx context.Context, sys *model.System, o Options, unit search.Work, only []schedule.Kind) (*spender, error) {
 	o.Effort, o.HandlerTime, o.Workers = max(1, o.Effort), cmp.Or(o.HandlerTime, call.DefaultLimit), max(1, o.Workers)
 	depth := o.Depth
