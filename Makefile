@@ -51,7 +51,7 @@ CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|
 CONTROLLED_TESTS := 55
 
 # The newest release of Go that caulk supports. The go command downloads it. All else runs with the release of go.mod.
-NEWEST_GO := go1.27.3
+NEWEST_GO := go1.27.5
 
 # make vet runs all analyses of go test, and more. With other flags or tags they would read every dependency again.
 TEST := test -vet=off
@@ -178,8 +178,8 @@ newgo: ## the quick tests of caulk's modules with the newest release of Go
 	GOTOOLCHAIN=$(NEWEST_GO) go test -timeout 20m ./...
 	GOTOOLCHAIN=$(NEWEST_GO) $(MAKE) nested
 
-# Only these depend on the runtime, so the command is not compiled again. The GODEBUG is the default of a module that requires Go 1.27.
-newest: WITH := env GOTOOLCHAIN=$(NEWEST_GO) GODEBUG=tracebacklabels=1
+# Only these depend on the runtime, so the command is not compiled again.
+newest: WITH := env GOTOOLCHAIN=$(NEWEST_GO)
 newest: ## services, clusters and caulk check with the newest release of Go
 	$(WITH) go $(TEST) ./internal/harness/bubble
 	$(WITH) go -C service/internal/testonly/cases $(TEST) .

@@ -232,8 +232,7 @@ func TestReadErrors(t *testing.T) {
 			if err == nil {
 				t.Fatalf("it is read as %v", got)
 			}
-			text := strings.Replace(err.Error(), "invalid character '[' exceeded", "exceeded", 1) // the wording of Go 1.26
-			if text != c.want {
+			if err.Error() != c.want {
 				t.Errorf("the error is\n%s\nnot\n%s", err, c.want)
 			}
 			if diff := cmp.Diff(trace.Path{}, got); diff != "" {

@@ -19,7 +19,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26" # its latest patch; go.mod names the first, which lacks security fixes
+          go-version: "1.27" # its latest patch; go.mod names the first, which lacks security fixes
           check-latest: true
           cache: false
       - run: .ci/binaries "$GITHUB_REF_NAME" dist

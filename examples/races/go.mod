@@ -1,6 +1,6 @@
 module github.com/caulk-go/caulk/examples/races
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e

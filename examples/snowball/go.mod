@@ -1,6 +1,6 @@
 module github.com/caulk-go/caulk/examples/snowball
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/ava-labs/avalanchego v1.14.2
@@ -8,11 +8,11 @@ require (
 )
 
 require (
-	github.com/emicklei/dot v1.11.0 // indirect
+	github.com/emicklei/dot v1.11.3 // indirect
 	github.com/google/renameio/v2 v2.0.0 // indirect
 	github.com/gorilla/rpc v1.2.0 // indirect
 	github.com/mr-tron/base58 v1.2.0 // indirect
-	golang.org/x/crypto v0.58.0 // indirect
+	golang.org/x/crypto v0.61.0 // indirect
 	golang.org/x/exp v0.0.0-20241215155358-4a5509556b9e // indirect
 	gonum.org/v1/gonum v0.16.0 // indirect
 )

@@ -33,7 +33,7 @@ func Unmarshal(text []byte, v any) error {
 }
 
 // KeysTo returns the keys of the fields that lead to a value of the wrong type, given the argument of json.Unmarshal. The Field of the error
-// depends on the release of Go: with 1.26 it also has the names of embedded types, and with 1.27 the keys of maps and the indexes of lists.
+// also has the keys of maps and the indexes of lists, or with GOEXPERIMENT=nojsonv2 the names of embedded types.
 func KeysTo(mismatch *json.UnmarshalTypeError, v any) (keys []string) {
 	k := keyChecker{fields: map[reflect.Type]map[string]reflect.Type{}}
 	t := reflect.TypeOf(v)

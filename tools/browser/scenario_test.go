@@ -23,7 +23,7 @@ func newModule(t *testing.T) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files := map[string][]byte{"go.mod": fmt.Appendf(nil, "module example.org/user\n\ngo 1.26.0\n\nreplace github.com/caulk-go/caulk => %q\n", root)}
+	files := map[string][]byte{"go.mod": fmt.Appendf(nil, "module example.org/user\n\ngo 1.27.0\n\nreplace github.com/caulk-go/caulk => %q\n", root)}
 	for to, from := range map[string]string{"go.sum": filepath.Join(root, "go.sum"), "till_test.go": "testdata/till_test.go"} {
 		if files[to], err = os.ReadFile(from); err != nil {
 			t.Fatal(err)

@@ -1,6 +1,6 @@
 module github.com/caulk-go/caulk/bench/effort/corpus
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
@@ -9,7 +9,7 @@ require (
 
 require (
 	github.com/anishathalye/porcupine v1.3.1 // indirect
-	github.com/emicklei/dot v1.11.0 // indirect
+	github.com/emicklei/dot v1.11.3 // indirect
 )
 
 replace (

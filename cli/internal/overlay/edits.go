@@ -5,7 +5,6 @@ import "embed"
 // releases are the supported releases of Go, with the edits that each needs besides the common ones. README.md says
 // how to support the next.
 var releases = map[string][]edit{
-	"go1.26": {fixedHashKeys("runtime/alg.go"), randomHashSeeds("hash/maphash/maphash_runtime.go")},
 	"go1.27": {fixedHashKeys("internal/runtime/maps/runtime_alg.go"), randomHashSeeds("hash/maphash/maphash.go"), {"syscall/syscall_linux_amd64.go", `//go:linkname gettimeofday`, 1, ``}},
 }
 

@@ -40,7 +40,7 @@ func Prepare(t Toolchain, cache string) (Overlay, error) {
 	own, isSupported := releases[version.Lang(release)]
 	if !isSupported {
 		supported := strings.Join(slices.Sorted(maps.Keys(releases)), " or ")
-		return Overlay{}, fmt.Errorf("check needs %s, but the go command is %s: set GOTOOLCHAIN to one of their releases, or install a newer caulk", supported, release)
+		return Overlay{}, fmt.Errorf("check needs %s, but the go command is %s: set GOTOOLCHAIN to such a release, or install a newer caulk", supported, release)
 	}
 	files, err := derive(filepath.Join(t.GOROOT, "src"), slices.Concat(edits, nodeEdits, syscallEdits, machineEdits, processEdits, subtestEdits, own))
 	if err != nil {

@@ -113,9 +113,9 @@ func TestUnknownToolchainsAreRefused(t *testing.T) {
 	os.MkdirAll(filepath.Join(changed, "src", "runtime"), 0o700)
 	os.WriteFile(filepath.Join(changed, "src", edits[0].file), []byte("package runtime\n"), 0o600)
 	for want, tc := range map[string]Toolchain{
-		"needs go1.26 or go1.27, but the go command is go1.99.1": {GOVERSION: "go1.99.1"},
-		"the go command is devel":                                {GOVERSION: "devel go1.27-abcdef"},
-		edits[0].file + " has 0 matches":                         {GOVERSION: "go1.26.0 X:boringcrypto", GOROOT: changed},
+		"needs go1.27, but the go command is go1.99.1": {GOVERSION: "go1.99.1"},
+		"the go command is devel":                      {GOVERSION: "devel go1.27-abcdef"},
+		edits[0].file + " has 0 matches":               {GOVERSION: "go1.27.0 X:boringcrypto", GOROOT: changed},
 	} {
 		cache := t.TempDir()
 		_, err := Prepare(tc, cache)

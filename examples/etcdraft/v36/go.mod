@@ -1,6 +1,6 @@
 module github.com/caulk-go/caulk/examples/etcdraft/v36
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
@@ -9,7 +9,7 @@ require (
 )
 
 require (
-	github.com/emicklei/dot v1.11.0 // indirect
+	github.com/emicklei/dot v1.11.3 // indirect
 	github.com/gogo/protobuf v1.3.2 // indirect
 	github.com/golang/protobuf v1.5.4 // indirect
 	google.golang.org/protobuf v1.33.0 // indirect

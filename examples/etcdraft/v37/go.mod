@@ -1,15 +1,15 @@
 module github.com/caulk-go/caulk/examples/etcdraft/v37
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/caulk-go/caulk v0.0.0-20270104061820-759d65e1378e
 	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20270104061820-759d65e1378e
 	go.etcd.io/raft/v3 v3.7.0
-	google.golang.org/protobuf v1.36.11
+	google.golang.org/protobuf v1.36.12
 )
 
-require github.com/emicklei/dot v1.11.0 // indirect
+require github.com/emicklei/dot v1.11.3 // indirect
 
 // For work inside of caulk's repository: your own module needs no such lines.
 replace (

@@ -46,7 +46,7 @@ func TestPlantedBugs(t *testing.T) {
 			here, err := os.Getwd()
 			must(err)
 			work := filepath.Join(t.TempDir(), "go.work")
-			must(os.WriteFile(work, fmt.Appendf(nil, "go 1.26.0\nuse (\n%s\n%s\n)\n", here, library), 0o644))
+			must(os.WriteFile(work, fmt.Appendf(nil, "go 1.27.0\nuse (\n%s\n%s\n)\n", here, library), 0o644))
 			test := exec.Command("go", "test", "-run", "TestScenarios/"+strings.ReplaceAll(bug.scenario, " ", "_")+"$", ".")
 			test.Env = append(os.Environ(), "GOWORK="+work, "CAULK_LONG=1")
 			output, err := test.CombinedOutput()

@@ -39,9 +39,8 @@ func parseDump(dump string) (all []goroutine, err error) {
 	return all, nil
 }
 
-// parseGoroutine parses an entry. Its first line has labels, if any, in the way of Go 1.26 or of Go 1.27:
+// parseGoroutine parses an entry. Its first line ends with the labels, if it has any:
 //
-//	goroutine 12 [select (durable), 3 minutes, synctest bubble 4 labels:{"a": "b"}]:
 //	goroutine 12 [select (durable), 3 minutes, synctest bubble 4] {a: b}:
 func parseGoroutine(text string) (g goroutine, err error) {
 	header, stack, _ := strings.Cut(text, "\n")
@@ -50,7 +49,6 @@ func parseGoroutine(text string) (g goroutine, err error) {
 	if !isClosed || !strings.HasPrefix(header, "goroutine ") || !strings.HasSuffix(header, ":") {
 		return g, unknownRuntime(header)
 	}
-	states, _, _ = strings.Cut(states, " labels:")
 	g.stack = stack
 	g.state, _, _ = strings.Cut(states, ", ")
 	g.state = strings.Replace(g.state, " (scan)", "", 1)
@@ -64,7 +62,7 @@ func parseGoroutine(text string) (g goroutine, err error) {
 }
 
 // otherGo is the cure if a dump cannot be read.
-const otherGo = "use Go 1.26 or 1.27, or a newer caulk"
+const otherGo = "use Go 1.27, or a newer caulk"
 
 func unknownRuntime(text string) error {
 	return fmt.Errorf("caulk does not understand %.80q in a stack dump of %s: %s", text, runtime.Version(), otherGo)

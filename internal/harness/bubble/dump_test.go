@@ -13,7 +13,7 @@ const caller = "goroutine 1 [running]:\nmain.main()\n\n"
 
 func TestDumps(t *testing.T) {
 	for _, c := range []struct{ dump, want string }{
-		{`goroutine 7 gp=0x1 m=nil [select (scan) (durable), 3 minutes, synctest bubble 4 labels:{"a]": ", synctest bubble 9"}]:`, ""},
+		{`goroutine 7 gp=0x1 m=nil [select (scan) (durable), 3 minutes, synctest bubble 4] {"a]": ", synctest bubble 9"}:`, ""},
 		{`goroutine 7 [select (durable), synctest bubble 4] {caulk: service}:`, ""},
 		{`goroutine 7 [select (durable) (leaked), locked to thread, synctest bubble 4] {"a]": ", synctest bubble 9", b: " labels:"}:`, ""},
 		{"goroutine 7 [sleep (durable), synctest bubble 4]:\n\n" + `goroutine 8 [IO wait] {a: ", synctest bubble 4"}:`, ""},

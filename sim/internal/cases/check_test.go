@@ -11,7 +11,6 @@ import (
 	"os/user"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -72,9 +71,6 @@ func drawer() func() uint64 { return func() uint64 { return rand.Uint64() } }
 
 func TestABuildForADebuggerHasTheSameExecutions(t *testing.T) {
 	optimized, _ := runSubject(t, t.TempDir(), "random")
-	if !strings.HasPrefix(runtime.Version(), "go1.26") {
-		t.Skip("this would compile the command with another release of Go")
-	}
 	cmd := exec.Command("go", "run", "-C", "../../..", "./cmd/caulk", "check", "-C", "sim/internal/cases", "-vet=off", "-gcflags=-N -l", "-run=^TestSubject$")
 	cmd.Env = append(os.Environ(), subjectVariable+"=random")
 	plain, _ := cmd.CombinedOutput()

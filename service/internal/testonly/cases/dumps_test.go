@@ -9,8 +9,7 @@ import (
 	"github.com/caulk-go/caulk/service"
 )
 
-// These verdicts need stack dumps, in which Go 1.26 and 1.27 show labels at different places. From 1.27 on, labels are
-// the default of a module that requires that release.
+// These verdicts need stack dumps, whose first lines can show the labels of goroutines.
 func TestVerdictsWithLabelsInDumps(t *testing.T) {
 	t.Setenv("GODEBUG", "tracebacklabels=1")
 	rows := service.NewTable("rows", map[string]int{})
