@@ -11,12 +11,12 @@ import (
 func TestBooleansInARowReadAsASet(t *testing.T) {
 	sys := &model.System{}
 	for choice, want := range map[string]string{
-		"true":                                      "true",
-		"1, then true":                              "1, then true",
-		"false, then true":                          "{2nd} of 2",
-		"false, then false":                         "none of 2",
-		"true, then false, then true":               "{1st, 3rd} of 3",
-		"7, then true, then true, then 8":           "7, then {1st, 2nd} of 2, then 8",
+		"true":                            "true",
+		"1, then true":                    "1, then true",
+		"false, then true":                "{2nd} of 2",
+		"false, then false":               "none of 2",
+		"true, then false, then true":     "{1st, 3rd} of 3",
+		"7, then true, then true, then 8": "7, then {1st, 2nd} of 2, then 8",
 		strings.Repeat("false, then ", 10) + "true": "{11th} of 11",
 	} {
 		want = "change, chooses " + want
