@@ -81,6 +81,9 @@ func (b *body) use(id *ast.Ident) {
 	case from == "time" && slices.Contains(clockFuncs, name) && obj.Parent() == obj.Pkg().Scope():
 		b.report(id, "uses time.%s: time is a move: model a timeout as an action of kind model.Timer", name)
 		return
+	case from == "uuid" && strings.HasPrefix(name, "New"):
+		b.report(id, "uses uuid.%s: its result is random: make an ID from the agent's own ID and a counter in its state", name)
+		return
 	case from == "fmt" && (strings.HasPrefix(name, "Print") || strings.HasPrefix(name, "Scan")):
 		b.report(id, "uses fmt.%s: keep IO out of the algorithm: reports show every state and message", name)
 		return

@@ -18,6 +18,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"uuid"
 
 	"github.com/caulk-go/caulk/model"
 )
@@ -65,6 +66,8 @@ func (n *node) Receive(s state, m message) (state, []message) {
 		_, _ = crand.Read(make([]byte, 3)) // want `uses crypto/rand.Read`
 		var h maphash.Hash                 // want `uses hash/maphash.Hash: its seed`
 		_ = h
+		_ = uuid.NewV7() // want `uses uuid.NewV7: its result is random`
+		_, _ = uuid.Parse("")
 	case "io":
 		fmt.Println(s)              // want `uses fmt.Println`
 		log.Print(s)                // want `uses log.Print`
