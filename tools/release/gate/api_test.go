@@ -11,6 +11,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"testing"
 
 	"golang.org/x/tools/go/packages"
 )
@@ -95,11 +96,37 @@ func (s subject) apiChanges(record string) []string {
 			continue
 		}
 		for _, line := range lines(s.apidiff(dirs[i], "-incompatible", file)) {
+			if isOnlyAlias(line) {
+				continue
+			}
 			line = strings.TrimPrefix(strings.TrimPrefix(line, "- "), "./")
 			changes = append(changes, strings.ReplaceAll(line, module+"/", ""))
 		}
 	}
 	return changes
+}
+
+// isOnlyAlias reports whether a line of apidiff names one type twice. The records up to v0.1.9 were
+// made with a Go in which json.RawMessage was a type of its own. Since Go 1.27, it is an alias.
+func isOnlyAlias(line string) bool {
+	_, change, _ := strings.Cut(line, ": changed from ")
+	before, after, isChange := strings.Cut(change, " to ")
+	return isChange && before != after &&
+		strings.ReplaceAll(before, "encoding/json.RawMessage", "encoding/json/jsontext.Value") == after
+}
+
+func TestOnlyAnAliasIsNoChange(t *testing.T) {
+	for line, want := range map[string]bool{
+		"- T.F: changed from encoding/json.RawMessage to encoding/json/jsontext.Value":   true,
+		"- T.F: changed from encoding/json.RawMessage to []encoding/json/jsontext.Value": false,
+		"- T.F: changed from encoding/json.RawMessage to []byte":                         false,
+		"- T.F: changed from p.T to p.T":                                                 false,
+		"- T.F: removed":                                                                 false,
+	} {
+		if got := isOnlyAlias(line); got != want {
+			t.Errorf("%s: got %v, want %v", line, got, want)
+		}
+	}
 }
 
 // observeTypes returns what apidiff ignores in exported types: the JSON names of fields, of which
