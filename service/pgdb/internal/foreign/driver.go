@@ -91,3 +91,6 @@ func (e *Errors) wrapRows(ofPgx driver.Rows, err error) (driver.Rows, error) {
 
 func (r *rows) Next(row []driver.Value) error { return r.errors.wrap(r.Rows.Next(row)) }
 func (r *rows) Close() error                  { return r.errors.wrap(r.Rows.Close()) }
+
+// NextRow is what package database/sql calls in place of Next, because pgx has a driver.RowsColumnScanner.
+func (r *rows) NextRow() error { return r.errors.wrap(r.Rows.NextRow()) }
