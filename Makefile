@@ -48,7 +48,7 @@ REFERENCES := ^Test($(shell echo $(SLOWEST) | tr ' ' '|'))$$
 
 # The tests of service/internal/testonly/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment
-CONTROLLED_TESTS := 55
+CONTROLLED_TESTS := 56
 
 # The newest release of Go that caulk supports. The go command downloads it. All else runs with the release of go.mod.
 NEWEST_GO := go1.27.5
@@ -178,7 +178,7 @@ newgo: ## the quick tests of caulk's modules with the newest release of Go
 	GOTOOLCHAIN=$(NEWEST_GO) go test -timeout 20m ./...
 	GOTOOLCHAIN=$(NEWEST_GO) $(MAKE) nested
 
-# Only these depend on the runtime, so the command is not compiled again.
+# Only these depend on the runtime.
 newest: WITH := env GOTOOLCHAIN=$(NEWEST_GO)
 newest: ## services, clusters and caulk check with the newest release of Go
 	$(WITH) go $(TEST) ./internal/harness/bubble

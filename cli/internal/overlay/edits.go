@@ -96,6 +96,9 @@ var edits = []edit{
 	{"runtime/select.go", `pollorder = pollorder\[:norder\]`, 1, `${0}; caulkSelect(scases, pollorder, nsends)`},
 	{"internal/runtime/maps/table.go", `it\.clearSeq = m\.clearSeq`, 1, `${0}; it.caulkOrder()`},
 	{"internal/runtime/maps/table.go", `grown := it\.m\.dirLen > 0`, 1, `${0} || it.dirOffset == caulkCopied`},
+	{"encoding/json/v2/arshal_default.go", `(for iter := va\.Value\.MapRange\(\); )iter\.Next\(\)`, 1, `${1}caulkUnsortedNext(iter)`},
+	{"encoding/json/v2/arshal_embedded.go", `(for iter := m\.MapRange\(\); )iter\.Next\(\)`, 1, `${1}caulkUnsortedNext(iter)`},
+	{"encoding/json/v2/arshal_any.go", `(for name, val := range )obj`, 1, `${1}caulkUnsortedAll(obj)`},
 	{"math/rand/v2/rand.go", header(`\(r \*Rand\)`, `uint64n`), 1, intN(`globalRand`, `n`, `v`)},
 	{"math/rand/v2/rand.go", header(`\(r \*Rand\)`, `Float64`), 1, intN(`globalRand`, `1<<53`, `float64(v) / (1<<53)`)},
 	{"math/rand/v2/rand.go", header(`\(r \*Rand\)`, `Float32`), 1, intN(`globalRand`, `1<<24`, `float32(v) / (1<<24)`)},
@@ -145,5 +148,6 @@ var added = map[string]string{
 	"runtime/caulk_processes.go":          "added/processes.go.txt",
 	"sync/atomic/caulk.go":                "added/atomic.go.txt",
 	"net/http/caulk.go":                   "added/http.go.txt",
+	"encoding/json/v2/caulk.go":           "added/json.go.txt",
 	"testing/caulk.go":                    "added/subtests.go.txt",
 }

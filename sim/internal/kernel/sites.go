@@ -103,6 +103,9 @@ func (all *Sites) innermostLine() string {
 func (all *Sites) classify(e *bubble.Event) *Site {
 	o := bubble.OriginOf(e)
 	s := &Site{isKnown: o.Package != "", isPart: o.IsPart, line: o.Line, isNamed: all.scope.Has(o), isSpecial: all.isSpecial(e.Op, o), hash: Hash(path.Base(o.File) + " " + e.Op)}
+	if e.Op == "range" && o.Package == "reflect" {
+		s.isKnown = false // a deeper call can show that encoding/json/v2 writes this order into its output
+	}
 	s.isInTrie = o.Package == "internal/sync"
 	s.point.IsAtomic = e.Op == "Atomic"
 	if o.IsLibrary() {

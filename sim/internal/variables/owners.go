@@ -21,10 +21,10 @@ const (
 )
 
 // registries are the packages of the standard library in which programs register or set something for their whole process, and
-// those that register themselves in them.
+// those that register themselves in them. Package uuid remembers the time of its last ID.
 var registries = []string{
 	"archive/zip", "database/sql", "encoding/gob", "expvar", "flag", "image", "image/gif", "image/jpeg", "image/png",
-	"log", "log/internal", "log/slog", "net/http", "net/http/pprof", "net/rpc",
+	"log", "log/internal", "log/slog", "net/http", "net/http/pprof", "net/rpc", "uuid",
 }
 
 // profiles is the one registry in a package that a profile of the test binary needs meanwhile. It needs no initialization.
