@@ -66,7 +66,7 @@ func TestFromAFailingScenario(t *testing.T) {
 	}
 	explore, svg, test, artifacts := printed[1], printed[2], printed[3], printed[4]
 
-	broken, _ := filepath.Glob(filepath.Join(filepath.Dir(artifacts), "*", "broken-path.dot"))
+	broken, _ := filepath.Glob(filepath.Join(artifacts, "..", "..", "*", "*", "broken-path.dot")) // _artifacts/TEST/NUMBER
 	if len(broken) != 1 || !bytes.Contains(readFile(t, filepath.Join(filepath.Dir(broken[0]), "roles.dot")), []byte("role till")) {
 		t.Errorf("the twins lack their diagrams: %q", broken)
 	}
