@@ -148,12 +148,28 @@ func TestResumeAndGroupSearchAgain(t *testing.T) {
 	}
 }
 
-func TestResumeKeepsTheCheckpointOfAnotherSearch(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "checkpoint")
+// checkpointOfAgents returns a file with the progress of a search of agents.
+func checkpointOfAgents(t *testing.T) (file string) {
+	file = filepath.Join(t.TempDir(), "checkpoint")
 	other := model.System{Agents: []model.Node{model.Of(counting{})}}
 	if _, err := explorer.Explore(t.Context(), other, explorer.Options{Checkpoint: file, MaxStates: 30}); err != nil {
 		t.Fatal(err)
 	}
+	return file
+}
+
+func TestErrorNamesTheKeptCheckpoint(t *testing.T) {
+	file := checkpointOfAgents(t)
+	test := oldService("acknowledgement")
+	test.Options = explorer.Options{Resume: file, Checkpoint: file, Properties: []string{"no such property"}}
+	_, _, err := explore(t, test)
+	if err == nil || !strings.Contains(err.Error(), "is kept as "+file+".old") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestResumeKeepsTheCheckpointOfAnotherSearch(t *testing.T) {
+	file := checkpointOfAgents(t)
 	before, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

@@ -99,7 +99,7 @@ func decide(ctx context.Context, test setup.Test, o explorer.Options) (*verdict.
 func run(ctx context.Context, name string, test setup.Test, o explorer.Options) (*verdict.Verdict, error) {
 	notes, err := asagent.Prepare(name, &test, &o)
 	if err != nil {
-		return nil, err
+		return nil, withNotes(err, notes)
 	}
 	defer test.Host.Runtime.Obey(ctx, o.MaxTime)()
 	v, err := decide(ctx, test, o)
@@ -113,10 +113,18 @@ func run(ctx context.Context, name string, test setup.Test, o explorer.Options) 
 	}
 	err = test.Explain(err) // before the notes, which say what it has found in the memory of the service
 	if err != nil {
-		return nil, err
+		return nil, withNotes(err, notes)
 	}
 	v.Report.Notes = append(v.Report.Notes, slices.Concat(v.Notes(), notes)...)
 	return withLibraries(ctx, name, v), nil
+}
+
+// withNotes adds to an error the notes that a verdict would have had. One of them can say where a file has been moved.
+func withNotes(err error, notes []string) error {
+	if len(notes) == 0 {
+		return err
+	}
+	return fmt.Errorf("%w (%s)", err, strings.Join(notes, "; "))
 }
 
 func logProgress(t *testing.T) func(explorer.Progress) {

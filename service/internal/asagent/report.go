@@ -94,7 +94,7 @@ func markPath(d *explorer.Diagram, path []trace.Step) {
 
 // Prepare checks the properties of a test as those of agents are checked, and handles the options that only agents support: the states
 // of a service refer to the memory of this process, so they can be neither saved nor shared. It removes these options, and returns
-// notes that say so.
+// notes that say so, also with an error.
 func Prepare(name string, test *setup.Test, o *explorer.Options) (notes []string, err error) {
 	if o.Resume != "" {
 		notes = append(notes, "a checkpoint cannot restore the states of a service: the search started again")
@@ -106,11 +106,11 @@ func Prepare(name string, test *setup.Test, o *explorer.Options) (notes []string
 	}
 	if self == 0 {
 		kept, err := useCheckpoints(name, test, *o)
-		if err != nil {
-			return nil, err
-		}
 		if kept != "" {
 			notes = append(notes, "the checkpoint was of another search, and is kept as "+kept)
+		}
+		if err != nil {
+			return notes, err
 		}
 	}
 	o.Checkpoint = ""
