@@ -48,7 +48,7 @@ REFERENCES := ^Test($(shell echo $(SLOWEST) | tr ' ' '|'))$$
 
 # The tests of service/internal/testonly/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment
-CONTROLLED_TESTS := 56
+CONTROLLED_TESTS := 61
 
 # The newest release of Go that caulk supports. The go command downloads it. All else runs with the release of go.mod.
 NEWEST_GO := go1.27.5

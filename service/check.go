@@ -116,7 +116,7 @@ func (test *Test[S]) runKept(t *testing.T, untyped *setup.Test, file string) (f 
 		return nil, "", testcall.Unreadable(file, err)
 	}
 	untyped = new(*untyped)
-	untyped.InLibraries = script.IsInLibraries(p.Steps)
+	untyped.Extra = script.ExtraOf(p.Steps)
 	s, err := script.FollowStored(untyped, p, test.Options.Properties)
 	needsParking := false
 	if err == nil && s.Violation != nil {
@@ -157,6 +157,6 @@ func failureOf(t *testing.T, faults rules.Faults, v *explorer.Violation, moves [
 	setting := trace.Setting{Algo: testcall.Package() + "." + t.Name(), Agents: 1, Network: "bag", Params: setup.Params(faults)}
 	var file bytes.Buffer
 	err := trace.Write(&file, trace.Path{Setting: &setting, Steps: v.Path, Property: v.Property})
-	word := story.Path{Moves: moves, InLibraries: script.IsInLibraries(v.Path)}.Word()
+	word := story.Path{Moves: moves, Extra: script.ExtraOf(v.Path)}.Word()
 	return &testcall.Failure{Property: v.Property, Reason: v.Reason, Word: word, File: file.Bytes(), Story: told, StoryText: told.Text()}, err
 }

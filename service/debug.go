@@ -37,7 +37,7 @@ func (test *Test[S]) runOnce(t *testing.T, p story.Path, showsProcessors bool) (
 	}
 	defer release()
 	untyped.Host.ShowsProcessors = showsProcessors
-	untyped.InLibraries = p.InLibraries
+	untyped.Extra = p.Extra
 	moves := p.Moves
 	out := newLiveStory(t.Output(), untyped.Jobs)
 	r := script.Once(&untyped, moves, func(n *history.Node) {

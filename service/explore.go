@@ -116,7 +116,7 @@ func run(ctx context.Context, name string, test setup.Test, o explorer.Options) 
 		return nil, withNotes(err, notes)
 	}
 	v.Report.Notes = append(v.Report.Notes, slices.Concat(v.Notes(), notes)...)
-	return withLibraries(ctx, name, v), nil
+	return withExtras(ctx, name, v), nil
 }
 
 // withNotes adds to an error the notes that a verdict would have had. One of them can say where a file has been moved.

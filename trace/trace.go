@@ -39,6 +39,10 @@ type Step struct {
 	// InLibraries marks the moves of a path of a service that also switches in the goroutines that
 	// libraries start.
 	InLibraries bool `json:"in_libraries,omitempty"`
+
+	// IndirectRanges marks the moves of a path of a service that also chooses the order in which
+	// reflect, encoding/gob and encoding/json/v2 visit a map.
+	IndirectRanges bool `json:"indirect_ranges,omitempty"`
 }
 
 // Text returns the label with the sender of the message, also if the label has none because the message

@@ -43,7 +43,7 @@ var edits = []edit{
 	// The state of the control.
 	{"runtime/runtime2.go", `valgrindStackID uintptr`, 1, `${0}; caulk caulkGoroutine`},
 	{"runtime/proc.go", `\tgp\.bubble = nil`, 1, `${0}; gp.caulk = caulkGoroutine{}`},
-	{"runtime/synctest.go", `type synctestBubble struct \{`, 1, `${0} caulk caulkHook; caulkProcessors int; caulkSimulation;`},
+	{"runtime/synctest.go", `type synctestBubble struct \{`, 1, `${0} caulk caulkHook; caulkProcessors int; caulkLastUUID [2]uint64; caulkSimulation;`},
 
 	// What is random becomes repeatable.
 	{"runtime/proc.go", `randomizeScheduler = raceenabled`, 1, `randomizeScheduler = false`},
@@ -98,7 +98,8 @@ var edits = []edit{
 	{"internal/runtime/maps/table.go", `grown := it\.m\.dirLen > 0`, 1, `${0} || it.dirOffset == caulkCopied`},
 	{"encoding/json/v2/arshal_default.go", `(for iter := va\.Value\.MapRange\(\); )iter\.Next\(\)`, 1, `${1}caulkUnsortedNext(iter)`},
 	{"encoding/json/v2/arshal_embedded.go", `(for iter := m\.MapRange\(\); )iter\.Next\(\)`, 1, `${1}caulkUnsortedNext(iter)`},
-	{"encoding/json/v2/arshal_any.go", `(for name, val := range )obj`, 1, `${1}caulkUnsortedAll(obj)`},
+	{"encoding/json/v2/arshal_any.go", `for name, val := range obj \{`, 1,
+		`for iter := reflect.ValueOf(obj).MapRange(); caulkUnsortedNext(iter); { name, val := iter.Key().String(), iter.Value().Interface();`},
 	{"math/rand/v2/rand.go", header(`\(r \*Rand\)`, `uint64n`), 1, intN(`globalRand`, `n`, `v`)},
 	{"math/rand/v2/rand.go", header(`\(r \*Rand\)`, `Float64`), 1, intN(`globalRand`, `1<<53`, `float64(v) / (1<<53)`)},
 	{"math/rand/v2/rand.go", header(`\(r \*Rand\)`, `Float32`), 1, intN(`globalRand`, `1<<24`, `float32(v) / (1<<24)`)},
@@ -106,6 +107,11 @@ var edits = []edit{
 	{"math/rand/rand.go", header(`\(r \*Rand\)`, `[Ii]nt31n`), 2, intN(`globalRand()`, `max(n, 0)`, `int32(v)`)},
 	{"math/rand/rand.go", header(`\(r \*Rand\)`, `Float64`), 1, intN(`globalRand()`, `1<<53`, `float64(v) / (1<<53)`)},
 	{"math/rand/rand.go", header(`\(r \*Rand\)`, `Float32`), 1, intN(`globalRand()`, `1<<24`, `float32(v) / (1<<24)`)},
+
+	// The last ID of uuid.NewV7 would pass from one replay to the next. Local variables shadow the two that remember it.
+	{"uuid/uuid.go", `\tv7mu +sync\.Mutex`, 1, `${0}; v7last [2]uint64`},
+	{"uuid/uuid.go", `v7mu\.Lock\(\)`, 1, `${0}; last := caulk.CaulkLastUUID(&v7last); v7lastSecs, v7lastTimestamp := last[0], last[1]`},
+	{"uuid/uuid.go", `v7mu\.Unlock\(\)`, 1, `*last = [2]uint64{v7lastSecs, v7lastTimestamp}; ${0}`},
 
 	// Uses of the clock.
 	{"time/time.go", header(``, `Now`), 1, point(`nil`)},

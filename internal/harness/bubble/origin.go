@@ -9,7 +9,7 @@ import (
 
 // Origin is the code on whose behalf an event happens.
 type Origin struct {
-	Package  string // its import path; empty if the operation is all that a goroutine does, or if it is in every Scope
+	Package  string // its import path; empty if the operation is all that a goroutine does
 	Function string
 	File     string
 	Line     int
@@ -23,11 +23,7 @@ type Origin struct {
 // OriginOf returns the origin of an event.
 func OriginOf(e *Event) Origin {
 	n := slices.Index(append(e.Stack[:], 0), 0)
-	stack := slices.Clone(e.Stack[:n]) // without the copy, every event would be allocated on the heap
-	if o, isUnsorted := unsortedJSON(e.Op, stack); isUnsorted {
-		return o
-	}
-	frames := runtime.CallersFrames(stack)
+	frames := runtime.CallersFrames(slices.Clone(e.Stack[:n])) // without the copy, every event would be allocated on the heap
 	var o Origin
 	inOperation := isMethod(e.Op)
 	for more := n > 0; more; {
@@ -53,23 +49,6 @@ func OriginOf(e *Event) Origin {
 		}
 	}
 	return o
-}
-
-// unsortedJSON returns the origin of a range whose order encoding/json/v2 writes into its output. The caller of
-// Marshal can be deeper than the stack of an event, so the origin has no package, and is in every Scope.
-func unsortedJSON(op string, stack []uintptr) (o Origin, isUnsorted bool) {
-	frames := runtime.CallersFrames(stack)
-	for more := op == "range" && len(stack) > 0; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		switch pkg, name := splitFunction(f.Function); {
-		case pkg == "encoding/json/v2" && strings.HasPrefix(name, "caulkUnsorted"):
-			return Origin{Function: f.Function, File: f.File, Line: f.Line}, true
-		case pkg != "runtime" && pkg != "internal/runtime/maps" && pkg != "reflect":
-			return Origin{}, false
-		}
-	}
-	return Origin{}, false
 }
 
 // isMethod reports whether an operation is a function outside of package runtime, which its origin has called.

@@ -132,7 +132,7 @@ type Catalog struct {
 	// Direct makes every function run in its caller's process, whatever its traits.
 	Direct bool
 
-	InLibraries bool // see schedule.Process
+	Extra schedule.Extra
 
 	operations map[string]*Operation
 	calls      map[Call]*Call // the keys have no ID

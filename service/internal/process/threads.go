@@ -55,7 +55,7 @@ func (p *Process) startScheduler() {
 		Wake:   p.clock.wakeUp,
 		Fail:   p.failInGoroutine,
 
-		InLibraries:   p.catalog.InLibraries,
+		Extra:         p.catalog.Extra,
 		RefuseForeign: p.refuseForeign,
 	})
 }

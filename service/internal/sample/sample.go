@@ -12,6 +12,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/service/internal/judge"
+	"github.com/caulk-go/caulk/service/internal/schedule"
 	"github.com/caulk-go/caulk/service/internal/strategy"
 )
 
@@ -100,7 +101,7 @@ func (s *Sampler) prepare(m *judge.Monitor) {
 	if s.generator == nil || s.generator.monitor != m {
 		_, delays := env.UpTo(m.Rules.Assume.Settle)
 		s.generator = newGenerator(m, delays, tails{test: env.Test.Test, canEnd: env.CanAfford(time.Hour)})
-		s.generator.corpus.writes.isOff = env.InLibraries // the first search has tried them, and one would take most of this work
+		s.generator.corpus.writes.isOff = env.Extra != schedule.NoExtra // the first search has tried them, and one would take most of this work
 		s.generator.isOutdated = func() bool { return !m.Rules.Table.Retains() && env.ShouldRetain() }
 	}
 	s.generator.slowShare = slowShare

@@ -45,8 +45,7 @@ type Process struct {
 	Number int  // differs between the processes of an execution, and after a crash
 	Shared bool // it can get an input while its only goroutine is ready
 
-	// InLibraries also checks the sites of a library, on the goroutines that start in their package.
-	InLibraries bool
+	Extra Extra
 
 	Wake func()                     // is called when a goroutine stops
 	Fail func(op string, value any) // is called in place of a panic, a fatal error or an exit
@@ -193,13 +192,17 @@ func (s *Scheduler) thread(e *bubble.Event) *thread {
 func (s *Scheduler) perform(t *thread, site *Site, e *bubble.Event) (result uint64, chosen bool) {
 	before := t.at
 	t.at, t.object = nil, e.Object
-	isAtHome := s.InLibraries && t.isAtHome(site)
-	if site.isChecked || isAtHome {
+	if !site.isChecked && bubble.CanBeIndirect(e.Op, site.Origin) {
+		site = s.control.callerSite(site)
+	}
+	if site.isChecked || s.isExtra(t, site) {
 		s.name(t)
 		t.at = site
 		result, chosen = s.stop(t, site, e)
-	} else if s.InLibraries && site.isLibrary && site.isSwitch() {
+	} else if s.Extra == LibrarySwitches && site.isLibrary && site.isSwitch() {
 		s.passInLibrary(t, site, e.Now)
+	} else if site.isIndirect {
+		s.control.seen.IndirectRanges = true
 	} else if !site.isRecorded && !(site.isSwitch() && s.isAlone(t)) {
 		s.control.addOther(site)
 		s.control.seen.LibraryGoroutines = s.control.seen.LibraryGoroutines || t.isAtHome(site)
@@ -209,6 +212,17 @@ func (s *Scheduler) perform(t *thread, site *Site, e *bubble.Event) (result uint
 	}
 	s.locks.track(t, site)
 	return result, chosen
+}
+
+// isExtra reports whether a site belongs to the Extra of the process, if the calling goroutine passes it.
+func (s *Scheduler) isExtra(t *thread, site *Site) bool {
+	switch s.Extra {
+	case LibrarySwitches:
+		return t.isAtHome(site)
+	case IndirectRanges:
+		return site.isIndirect
+	}
+	return false
 }
 
 func (s *Scheduler) name(t *thread) {

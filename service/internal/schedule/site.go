@@ -16,6 +16,7 @@ type Control struct {
 
 	mu          sync.Mutex
 	sites       map[[12]uintptr]*Site
+	callers     map[bubble.Caller]*Site // of indirect ranges
 	seen        Seen
 	schedulers  []*Scheduler // of the processes that have not ended
 	orphans     []any        // mutexes that goroutines have not released, because blameOthers has ended them
@@ -33,7 +34,8 @@ type Seen struct {
 	TryLock  bool
 	Switches bool // there has been a switch point
 
-	LibraryGoroutines bool // Process.InLibraries would add a switch point or a choice
+	// An Extra would add a switch point or a choice.
+	LibraryGoroutines, IndirectRanges bool
 
 	// It has exceeded a limit.
 	LongLoop, LargeMap, LargeRange bool
@@ -42,7 +44,7 @@ type Seen struct {
 // NewControl returns the control of a test that names some packages. The program must be bubble.Controllable.
 func NewControl(packages []string) *Control {
 	scope := bubble.NewScope(packages)
-	return &Control{scope: scope, sites: map[[12]uintptr]*Site{}, unused: slices.Clone(scope.Named)}
+	return &Control{scope: scope, sites: map[[12]uintptr]*Site{}, callers: map[bubble.Caller]*Site{}, unused: slices.Clone(scope.Named)}
 }
 
 // Packages returns those with switches and choices: the main module, and the named ones. Each includes those below it.
@@ -95,6 +97,7 @@ type Site struct {
 	kind       kind
 	isChecked  bool // it is in one of the packages of the control
 	isLibrary  bool // it is in a library, and not checked
+	isIndirect bool // it is one of the IndirectRanges
 	isRules    bool // it is in the code that runs processes
 	isRecorded bool // by addOther
 	reads      bool // it takes a read lock
@@ -159,7 +162,7 @@ func (c *Control) site(e *bubble.Event) *Site {
 	if s != nil {
 		return s
 	}
-	s = &Site{Origin: bubble.OriginOf(e), ID: len(c.sites), kind: operations[e.Op].kind, Text: operations[e.Op].text}
+	s = &Site{Origin: bubble.OriginOf(e), ID: len(c.sites) + len(c.callers), kind: operations[e.Op].kind, Text: operations[e.Op].text}
 	if s.Text == "" {
 		s.Text = s.Type + "." + e.Op
 	}
@@ -171,5 +174,23 @@ func (c *Control) site(e *bubble.Event) *Site {
 	s.reads = e.Op == "RLock"
 	s.logs = s.IsIn("log") || s.IsIn("github.com/caulk-go/caulk/service/httpfake") || strings.HasPrefix(s.Function, "net/http.(*conn).")
 	c.sites[e.Stack] = s
+	return s
+}
+
+// callerSite returns the site of the code for which reflect makes a range. If that code cannot see the order, it returns
+// the site of the range itself. The site of a library has no isLibrary: kept paths with LibrarySwitches have no moves for it.
+func (c *Control) callerSite(inReflect *Site) *Site {
+	caller, isIndirect := bubble.CallerOfRange()
+	if !isIndirect {
+		return inReflect
+	}
+	s := c.callers[caller]
+	if s != nil {
+		return s
+	}
+	s = &Site{Origin: caller.Origin, ID: len(c.sites) + len(c.callers), Text: inReflect.Text, kind: order}
+	s.isIndirect = c.scope.Has(s.Origin)
+	c.unused = slices.DeleteFunc(c.unused, s.IsIn)
+	c.callers[caller] = s
 	return s
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/schedule"
 	"github.com/caulk-go/caulk/service/internal/setup"
 	"github.com/caulk-go/caulk/service/internal/story"
 	"github.com/caulk-go/caulk/service/internal/value"
@@ -145,13 +146,23 @@ func Steps(e *judge.Execution, moves int) []trace.Step {
 	for i, m := range e.Moves[:moves] {
 		move := Action(AppendName(nil, e.Rules, e.States[i], m, e.States[i+1])[0])
 		steps = append(steps, trace.Step{Move: move.Name(), Label: move.Label(), From: move.From, To: move.To, State: story.Label(e.Rules, e.States[i+1])})
-		steps[i].InLibraries = e.Rules.Table.Catalog.InLibraries
+		steps[i].InLibraries = e.Rules.Table.Catalog.Extra == schedule.LibrarySwitches
+		steps[i].IndirectRanges = e.Rules.Table.Catalog.Extra == schedule.IndirectRanges
 	}
 	return steps
 }
 
-// IsInLibraries returns the setup.Test.InLibraries that some steps need.
-func IsInLibraries(steps []trace.Step) bool { return len(steps) > 0 && steps[0].InLibraries }
+// ExtraOf returns the setup.Test.Extra that some steps need.
+func ExtraOf(steps []trace.Step) schedule.Extra {
+	switch {
+	case len(steps) == 0:
+	case steps[0].InLibraries:
+		return schedule.LibrarySwitches
+	case steps[0].IndirectRanges:
+		return schedule.IndirectRanges
+	}
+	return schedule.NoExtra
+}
 
 // Action returns the move with a name in the form of path files, where a service is agent 1.
 func Action(name string) model.Move { return model.Move{Kind: model.Act, Action: name, From: 1, To: 1} }

@@ -14,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/schedule"
 )
 
 // Test is a service.Test without its type parameter, with all defaults filled in.
@@ -31,9 +32,7 @@ type Test struct {
 	Complete *rules.Faults // with an effort: the faults with which it must be complete all the same; can be nil
 	Seed     uint64        // of the random executions
 
-	// InLibraries adds switches in the goroutines that libraries start. That gives goroutines other
-	// numbers, so each path records it.
-	InLibraries bool
+	Extra schedule.Extra // has switches and choices too
 
 	// IsSecondSearch is set if a violation is known. The random executions then end as soon as the complete search has finished.
 	IsSecondSearch bool
@@ -99,7 +98,7 @@ const Endless = 365 * 24 * time.Hour
 // NewTable returns an empty table for a strategy. guesses allows those of the engines.
 func (t *Test) NewTable(guesses bool) *history.Table {
 	table := history.New(t.Host, false)
-	table.Meter, table.Catalog.InLibraries = t.Meter, t.InLibraries
+	table.Meter, table.Catalog.Extra = t.Meter, t.Extra
 	if guesses {
 		table.Guesses = history.GuessesOf(t.Host.Fakes)
 	}
@@ -110,7 +109,7 @@ func (t *Test) NewTable(guesses bool) *history.Table {
 // which the function of every call runs.
 func (t *Test) DirectRules() *rules.Rules {
 	table := history.New(t.Host, true)
-	table.Meter, table.Catalog.InLibraries = t.Meter, t.InLibraries
+	table.Meter, table.Catalog.Extra = t.Meter, t.Extra
 	return rules.New(t.Test, table)
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/schedule"
 )
 
 // A word is a path on a command line. Each move is a letter for its kind, and its numbers without the zeros at
@@ -38,19 +39,17 @@ func (n numbers) move(kind rules.Kind) rules.Move {
 
 // Path is what a word stands for.
 type Path struct {
-	Moves       []rules.Move
-	InLibraries bool // see setup.Test
+	Moves []rules.Move
+	Extra schedule.Extra
 }
 
-// inLibraries begins the word of such a path. No move begins with it.
-const inLibraries = "_"
+// extraMarks begin the word of a path, by its Extra. No move begins with one.
+var extraMarks = []string{schedule.NoExtra: "", schedule.LibrarySwitches: "_", schedule.IndirectRanges: "__"}
 
 // Word returns the word for a path.
 func (p Path) Word() string {
 	var b strings.Builder
-	if p.InLibraries {
-		b.WriteString(inLibraries)
-	}
+	b.WriteString(extraMarks[p.Extra])
 	for _, m := range p.Moves {
 		word := string(rune('a' + m.Kind))
 		for _, n := range numbersOf(m) {
@@ -75,7 +74,11 @@ var (
 
 // ParseWord returns the path of a word. It reports false if Word does not return such a text.
 func ParseWord(word string) (p Path, ok bool) {
-	p.InLibraries = strings.HasPrefix(word, inLibraries)
+	for extra, mark := range extraMarks {
+		if strings.HasPrefix(word, mark) {
+			p.Extra = schedule.Extra(extra)
+		}
+	}
 	for _, text := range wordMove.FindAllString(word, -1) {
 		var n numbers
 		for i, part := range wordNumber.FindAllString(text, len(n)) {

@@ -1,7 +1,12 @@
 package cases
 
 import (
+	"bytes"
+	"encoding/gob"
 	"encoding/json/v2"
+	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 	"uuid"
@@ -37,6 +42,14 @@ func TestIsolatedNodesOrderTheirOwnUUIDs(t *testing.T) {
 	})
 }
 
+// Without Isolate, an execution must not begin with the last ID of the one before it.
+func TestUUIDsRepeatWithoutIsolate(t *testing.T) {
+	passes(t, only(0, 20), alone(func(*sim.World) {
+		const fraction = 7 // the byte that counts the IDs of one instant
+		time.Sleep(time.Duration(uuid.NewV7()[fraction]) * time.Millisecond)
+	}))
+}
+
 func TestOrderOfUnsortedJSONVaries(t *testing.T) {
 	marshals := func(options ...json.Options) func(*sim.World) {
 		return alone(func(w *sim.World) {
@@ -47,4 +60,35 @@ func TestOrderOfUnsortedJSONVaries(t *testing.T) {
 	}
 	violates(t, only(0, 20), "sorted", marshals())
 	passes(t, only(0, 20), marshals(json.Deterministic(true)))
+}
+
+// ordersOfGob returns the number of different encodings that one map gets.
+func ordersOfGob() int {
+	seen := map[string]bool{}
+	for range 50 {
+		var b bytes.Buffer
+		check(gob.NewEncoder(&b).Encode(map[string]int{"a": 1, "b": 2}))
+		seen[b.String()] = true
+	}
+	return len(seen)
+}
+
+func TestOrdersOfGobSubject(t *testing.T) {
+	if os.Getenv(subjectVariable) == "" {
+		t.Skip("another test runs this one")
+	}
+	sim.Check(t, only(0, 1), alone(func(w *sim.World) { w.Fail("seen", "%d orders", ordersOfGob()) }))
+}
+
+func TestAKeptPlanHasTheOrdersOfItsFormat(t *testing.T) {
+	for format, want := range map[string]string{"v4": "seen: 1 orders", "v5": "seen: 2 orders"} {
+		t.Run(format, func(t *testing.T) {
+			dir := t.TempDir()
+			folder := filepath.Join(dir, "testdata", "caulk", "TestOrdersOfGobSubject")
+			check(os.MkdirAll(folder, 0o700))
+			check(os.WriteFile(filepath.Join(folder, "a.plan"), fmt.Appendf(nil, `{"Format": "caulk/plan/%s"}`, format), 0o600))
+			output, _ := runSubject(t, dir, "gob", "-test.run=^TestOrdersOfGobSubject$")
+			contains(t, output, want, "this is the kept path")
+		})
+	}
 }

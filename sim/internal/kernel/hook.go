@@ -45,6 +45,9 @@ func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 	}
 
 	s := k.sites.of(e)
+	if s.isInReflect && !s.isNamed && !k.Legacy.FixedIndirectRanges {
+		s = k.sites.ofCaller(s)
+	}
 	isChecked := s.isNamed || s.library == t.home || s.isOptional && k.noise.Libraries
 	if s.isSpecial {
 		return k.special(e, s, isChecked)

@@ -25,7 +25,8 @@ type Sites struct {
 		key  uint64
 		site *Site
 	}
-	lines    map[uint64]string // by a hash of the stack
+	byCaller map[bubble.Origin]*Site // of indirect ranges
+	lines    map[uint64]string       // by a hash of the stack
 	numbers  map[string]int
 	packages map[uintptr]int
 
@@ -38,15 +39,16 @@ const recentBits = 13
 
 // Site is an operation, with the innermost calls that lead to it.
 type Site struct {
-	isKnown    bool // enough calls were read to find its origin
-	isPart     bool // see bubble.Origin
-	isInTrie   bool // it is a step within a sync.Map, and the number of those depends on addresses and on a random seed
-	isNamed    bool
-	isSpecial  bool
-	isOptional bool // it is a point with plan.Noise.Libraries
-	point      Point
-	library    int // the number of its package, or 0 if that is no library
-	line       int
+	isKnown     bool // enough calls were read to find its origin
+	isPart      bool // see bubble.Origin
+	isInTrie    bool // it is a step within a sync.Map, and the number of those depends on addresses and on a random seed
+	isInReflect bool // see bubble.CanBeIndirect
+	isNamed     bool
+	isSpecial   bool
+	isOptional  bool // it is a point with plan.Noise.Libraries
+	point       Point
+	library     int // the number of its package, or 0 if that is no library
+	line        int
 
 	// hash names a random stream. It has no line, so that most edits of the code leave a kept plan intact, and no function, whose
 	// name depends on inlining, and so differs in a build for a debugger.
@@ -56,7 +58,7 @@ type Site struct {
 // NewSites returns the sites of a test that names some packages. private is nil if processes share all variables.
 func NewSites(packages []string, private *variables.Set) *Sites {
 	scope := bubble.NewScope(packages)
-	return &Sites{scope: scope, variables: private, byStack: map[uint64]*Site{}, lines: map[uint64]string{}, numbers: map[string]int{}, packages: map[uintptr]int{}, Unused: slices.Clone(scope.Named)}
+	return &Sites{scope: scope, variables: private, byStack: map[uint64]*Site{}, byCaller: map[bubble.Origin]*Site{}, lines: map[uint64]string{}, numbers: map[string]int{}, packages: map[uintptr]int{}, Unused: slices.Clone(scope.Named)}
 }
 
 // of returns the site of an event. The innermost calls determine it in most cases, and there are far fewer of those than of stacks.
@@ -76,10 +78,23 @@ func (all *Sites) at(e *bubble.Event, depth int) *Site {
 		return recent.site
 	}
 	if all.byStack[key] == nil {
-		all.byStack[key] = all.classify(e)
+		all.byStack[key] = all.classify(e.Op, bubble.OriginOf(e))
 	}
 	recent.key, recent.site = key, all.byStack[key]
 	return recent.site
+}
+
+// ofCaller returns the site of the code for which reflect makes a range. If that code cannot see the order, it returns
+// the site of the range itself.
+func (all *Sites) ofCaller(inReflect *Site) *Site {
+	caller, isIndirect := bubble.CallerOfRange()
+	if !isIndirect {
+		return inReflect
+	}
+	if all.byCaller[caller.Origin] == nil {
+		all.byCaller[caller.Origin] = all.classify("range", caller.Origin)
+	}
+	return all.byCaller[caller.Origin]
 }
 
 func hashOf(stack []uintptr) (key uint64) {
@@ -100,21 +115,18 @@ func (all *Sites) innermostLine() string {
 	return line
 }
 
-func (all *Sites) classify(e *bubble.Event) *Site {
-	o := bubble.OriginOf(e)
-	s := &Site{isKnown: o.Package != "", isPart: o.IsPart, line: o.Line, isNamed: all.scope.Has(o), isSpecial: all.isSpecial(e.Op, o), hash: Hash(path.Base(o.File) + " " + e.Op)}
-	if e.Op == "range" && o.Package == "reflect" {
-		s.isKnown = false // a deeper call can show that encoding/json/v2 writes this order into its output
-	}
+func (all *Sites) classify(op string, o bubble.Origin) *Site {
+	s := &Site{isKnown: o.Package != "", isPart: o.IsPart, line: o.Line, isNamed: all.scope.Has(o), isSpecial: all.isSpecial(op, o), hash: Hash(path.Base(o.File) + " " + op)}
 	s.isInTrie = o.Package == "internal/sync"
-	s.point.IsAtomic = e.Op == "Atomic"
+	s.isInReflect = bubble.CanBeIndirect(op, o)
+	s.point.IsAtomic = op == "Atomic"
 	if o.IsLibrary() {
 		s.library = all.number(o.Package)
 	}
 	if o.File != "" {
 		s.point.Line = fmt.Sprintf("%s:%d", path.Base(o.File), o.Line)
 	}
-	if e.Op == "Lock" || e.Op == "RLock" {
+	if op == "Lock" || op == "RLock" {
 		s.point.Locks = true
 		s.isOptional = o.IsLibrary() && all.variables != nil && all.variables.IsPrivatePackage(o.Package)
 	}

@@ -32,6 +32,9 @@ type Behaviours struct {
 	// FourMapOrders gives a map with more than eight keys one of only four orders.
 	FourMapOrders bool
 
+	// FixedIndirectRanges gives one order to a map that reflect or an encoder visits for checked code.
+	FixedIndirectRanges bool
+
 	// Clocks
 
 	// StaggersOnlyFirstBoot adds a random delay to the first start of a node, and none to restarts.

@@ -8,7 +8,7 @@ const (
 	V1 Format = "caulk/plan/v1"
 	V2 Format = "caulk/plan/v2"
 	V3 Format = "caulk/plan/v3"
-	V4 Format = "caulk/plan/v4" // is simulated like today's, but has neither small buffers nor stalls of nested read locks
+	V4 Format = "caulk/plan/v4" // also has neither small buffers nor stalls of nested read locks
 )
 
 // Formats returns all earlier formats.
@@ -19,6 +19,7 @@ func (f Format) Behaviours() Behaviours {
 	isV1 := f == V1
 	isV2 := f == V2
 	isV3 := f == V3
+	isV4 := f == V4
 	return Behaviours{
 		CoarseEvents:         isV1,
 		UnlimitedAtomics:     isV2,
@@ -27,6 +28,7 @@ func (f Format) Behaviours() Behaviours {
 		UnlimitedActivity:    isV1,
 		DrawsForEveryRange:   isV1,
 		FourMapOrders:        isV1,
+		FixedIndirectRanges:  isV1 || isV2 || isV3 || isV4,
 
 		StaggersOnlyFirstBoot: isV1,
 		NoDiskTicks:           isV1,

@@ -1,8 +1,6 @@
 package cases
 
 import (
-	"encoding/json"
-	jsonv2 "encoding/json/v2"
 	"maps"
 	"math/rand/v2"
 	"reflect"
@@ -10,8 +8,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-
-	"github.com/caulk-go/caulk/service"
 )
 
 // Some functions of the standard library perform an operation for their caller. caulk finds that caller in the stack, where
@@ -69,15 +65,6 @@ func TestControlledOperationsThroughTheLibrary(t *testing.T) {
 			}
 			return 0
 		}},
-		{"json/v2 with a map", `{"1":1,"2":2}, {"2":2,"1":1}`, func() any { return marshalV2(two()) }},
-		{"json/v2 deep in a value", `[[[[{"a":1,"b":2}]]]], [[[[{"b":2,"a":1}]]]]`, func() any {
-			return marshalV2([]any{[]any{[]any{[]any{map[string]any{"a": 1, "b": 2}}}}})
-		}},
-		{"json/v2 with an embedded map", `{"a":1,"b":2}, {"b":2,"a":1}`, func() any {
-			return marshalV2(struct {
-				Rest map[string]int `json:",embed"`
-			}{map[string]int{"a": 1, "b": 2}})
-		}},
 		{"rand.N", "0, 1, 2", func() any { return rand.N(3) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -86,27 +73,5 @@ func TestControlledOperationsThroughTheLibrary(t *testing.T) {
 				t.Errorf("the outcomes are %q, want %s", got, c.want)
 			}
 		})
-	}
-}
-
-func marshalV2(v any, options ...jsonv2.Options) string {
-	text, err := jsonv2.Marshal(v, options...)
-	if err != nil {
-		panic(err)
-	}
-	return string(text)
-}
-
-// A choice where the result is sorted would only multiply the states.
-func TestControlledSortedJSONIsNoChoice(t *testing.T) {
-	requireCheck(t)
-	plainReport, _ := service.Explore(t, program(func() any { return 0 }))
-	report, _ := service.Explore(t, program(func() any {
-		members := map[string]any{"a": map[int]int{1: 1, 2: 2}, "b": map[string]int{"c": 1, "d": 2}}
-		text, _ := json.Marshal(members)
-		return string(text) + marshalV2(members, jsonv2.Deterministic(true))
-	}))
-	if report.States != plainReport.States || report.Transitions != plainReport.Transitions {
-		t.Errorf("%d states and %d transitions, want %d and %d", report.States, report.Transitions, plainReport.States, plainReport.Transitions)
 	}
 }

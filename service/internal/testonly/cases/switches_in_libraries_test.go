@@ -53,10 +53,15 @@ func TestControlledGoroutinesOfLibrariesAreOnlySampled(t *testing.T) {
 }
 
 func TestControlledPathRecordsItsSwitchesInLibraries(t *testing.T) {
+	checkPathWithExtra(t, reusedSlot(false), "also switches in the goroutines that libraries start", "the slot is still taken", "main, goroutine 2")
+}
+
+// checkPathWithExtra checks that a failure has a note, and that its printed path and its kept path both repeat some texts.
+func checkPathWithExtra(t *testing.T, test plain, note string, texts ...string) {
 	requireCheck(t)
 	const variable = "CASES_IS_CHILD"
 	if os.Getenv(variable) != "" {
-		service.Check(t, reusedSlot(false))
+		service.Check(t, test)
 		return
 	}
 	self, err := os.Executable()
@@ -68,14 +73,14 @@ func TestControlledPathRecordsItsSwitchesInLibraries(t *testing.T) {
 		cmd := exec.Command(self, "-test.run=^"+t.Name()+"$", flag)
 		cmd.Dir, cmd.Env = dir, append(os.Environ(), variable+"=1")
 		output, _ := cmd.CombinedOutput()
-		for _, text := range []string{"the slot is still taken", "main, goroutine 2", want} {
+		for _, text := range append(texts, want) {
 			if !strings.Contains(string(output), text) {
 				t.Fatalf("with %s, %q is missing in:\n%s", flag, text, output)
 			}
 		}
 		return string(output)
 	}
-	found := run("-test.v", "also switches in the goroutines that libraries start")
+	found := run("-test.v", note)
 	run(regexp.MustCompile(`-caulk\.path=\S+`).FindString(found), "FAIL")
 	run("-caulk.keep", "the path is kept")
 	run("-test.v", "so there was no search")
