@@ -11,6 +11,6 @@ const (
 	// LibrarySwitches are the sites of a library, on the goroutines that start in their package.
 	LibrarySwitches
 
-	// IndirectRanges are the ranges over maps that reflect makes for the checked packages; see bubble.CallerOfRange.
+	// IndirectRanges are the ranges over maps that reflect makes for the checked packages; see bubble.Caller.
 	IndirectRanges
 )

@@ -193,7 +193,7 @@ func (s *Scheduler) perform(t *thread, site *Site, e *bubble.Event) (result uint
 	before := t.at
 	t.at, t.object = nil, e.Object
 	if !site.isChecked && bubble.CanBeIndirect(e.Op, site.Origin) {
-		site = s.control.callerSite(site)
+		site = s.control.callerSite(e, site)
 	}
 	if site.isChecked || s.isExtra(t, site) {
 		s.name(t)

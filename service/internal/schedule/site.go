@@ -16,7 +16,8 @@ type Control struct {
 
 	mu          sync.Mutex
 	sites       map[[12]uintptr]*Site
-	callers     map[bubble.Caller]*Site // of indirect ranges
+	callers     bubble.Callers
+	callerSites map[bubble.Caller]*Site
 	seen        Seen
 	schedulers  []*Scheduler // of the processes that have not ended
 	orphans     []any        // mutexes that goroutines have not released, because blameOthers has ended them
@@ -44,7 +45,7 @@ type Seen struct {
 // NewControl returns the control of a test that names some packages. The program must be bubble.Controllable.
 func NewControl(packages []string) *Control {
 	scope := bubble.NewScope(packages)
-	return &Control{scope: scope, sites: map[[12]uintptr]*Site{}, callers: map[bubble.Caller]*Site{}, unused: slices.Clone(scope.Named)}
+	return &Control{scope: scope, sites: map[[12]uintptr]*Site{}, callerSites: map[bubble.Caller]*Site{}, unused: slices.Clone(scope.Named)}
 }
 
 // Packages returns those with switches and choices: the main module, and the named ones. Each includes those below it.
@@ -162,7 +163,7 @@ func (c *Control) site(e *bubble.Event) *Site {
 	if s != nil {
 		return s
 	}
-	s = &Site{Origin: bubble.OriginOf(e), ID: len(c.sites) + len(c.callers), kind: operations[e.Op].kind, Text: operations[e.Op].text}
+	s = &Site{Origin: bubble.OriginOf(e), ID: len(c.sites) + len(c.callerSites), kind: operations[e.Op].kind, Text: operations[e.Op].text}
 	if s.Text == "" {
 		s.Text = s.Type + "." + e.Op
 	}
@@ -179,18 +180,18 @@ func (c *Control) site(e *bubble.Event) *Site {
 
 // callerSite returns the site of the code for which reflect makes a range. If that code cannot see the order, it returns
 // the site of the range itself. The site of a library has no isLibrary: kept paths with LibrarySwitches have no moves for it.
-func (c *Control) callerSite(inReflect *Site) *Site {
-	caller, isIndirect := bubble.CallerOfRange()
-	if !isIndirect {
+func (c *Control) callerSite(e *bubble.Event, inReflect *Site) *Site {
+	caller := c.callers.OfRange(e)
+	if caller == nil {
 		return inReflect
 	}
-	s := c.callers[caller]
+	s := c.callerSites[*caller]
 	if s != nil {
 		return s
 	}
-	s = &Site{Origin: caller.Origin, ID: len(c.sites) + len(c.callers), Text: inReflect.Text, kind: order}
+	s = &Site{Origin: caller.Origin, ID: len(c.sites) + len(c.callerSites), Text: inReflect.Text, kind: order}
 	s.isIndirect = c.scope.Has(s.Origin)
 	c.unused = slices.DeleteFunc(c.unused, s.IsIn)
-	c.callers[caller] = s
+	c.callerSites[*caller] = s
 	return s
 }

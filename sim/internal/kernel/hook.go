@@ -46,7 +46,7 @@ func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 
 	s := k.sites.of(e)
 	if s.isInReflect && !s.isNamed && !k.Legacy.FixedIndirectRanges {
-		s = k.sites.ofCaller(s)
+		s = k.sites.ofCaller(e, s)
 	}
 	isChecked := s.isNamed || s.library == t.home || s.isOptional && k.noise.Libraries
 	if s.isSpecial {

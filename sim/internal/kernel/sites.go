@@ -25,6 +25,7 @@ type Sites struct {
 		key  uint64
 		site *Site
 	}
+	callers  bubble.Callers
 	byCaller map[bubble.Origin]*Site // of indirect ranges
 	lines    map[uint64]string       // by a hash of the stack
 	numbers  map[string]int
@@ -86,9 +87,10 @@ func (all *Sites) at(e *bubble.Event, depth int) *Site {
 
 // ofCaller returns the site of the code for which reflect makes a range. If that code cannot see the order, it returns
 // the site of the range itself.
-func (all *Sites) ofCaller(inReflect *Site) *Site {
-	caller, isIndirect := bubble.CallerOfRange()
-	if !isIndirect {
+func (all *Sites) ofCaller(e *bubble.Event, inReflect *Site) *Site {
+	bubble.Deepen(e)
+	caller := all.callers.OfRange(e)
+	if caller == nil {
 		return inReflect
 	}
 	if all.byCaller[caller.Origin] == nil {
