@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -115,8 +114,10 @@ func run(ctx context.Context, name string, test setup.Test, o explorer.Options) 
 	if err != nil {
 		return nil, withNotes(err, notes)
 	}
-	v.Report.Notes = append(v.Report.Notes, slices.Concat(v.Notes(), notes)...)
-	return withExtras(ctx, name, v), nil
+	v.Report.Notes = append(v.Report.Notes, v.Notes()...)
+	v = withExtras(ctx, name, v)
+	v.Report.Notes = append(v.Report.Notes, notes...)
+	return v, nil
 }
 
 // withNotes adds to an error the notes that a verdict would have had. One of them can say where a file has been moved.

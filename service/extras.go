@@ -14,8 +14,8 @@ import (
 )
 
 // Switches in the goroutines that a library starts would make the complete search of most tests
-// far too large, and each random execution longer. So would the order of each map that a service encodes: four keys have 24.
-// So each of the two gets random executions of its own, after a search that has passed. Those take nothing away from that search.
+// far too large, and each random execution longer. The same is true of the orders of the maps that a service encodes: four keys
+// have 24. So each of the two gets random executions of its own, after a search that has passed. They take nothing away from that search.
 
 // The work for each is a share of that search, and enough for a small test.
 const (

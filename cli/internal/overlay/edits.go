@@ -43,7 +43,7 @@ var edits = []edit{
 	// The state of the control.
 	{"runtime/runtime2.go", `valgrindStackID uintptr`, 1, `${0}; caulk caulkGoroutine`},
 	{"runtime/proc.go", `\tgp\.bubble = nil`, 1, `${0}; gp.caulk = caulkGoroutine{}`},
-	{"runtime/synctest.go", `type synctestBubble struct \{`, 1, `${0} caulk caulkHook; caulkProcessors int; caulkLastUUID [2]uint64; caulkSimulation;`},
+	{"runtime/synctest.go", `type synctestBubble struct \{`, 1, `${0} caulk caulkHook; caulkProcessors int; caulkLastUUID [2]uint64; caulkSharesUUIDs bool; caulkSimulation;`},
 
 	// What is random becomes repeatable.
 	{"runtime/proc.go", `randomizeScheduler = raceenabled`, 1, `randomizeScheduler = false`},

@@ -21,11 +21,12 @@ type Caller struct {
 	calls [12]uintptr // that lead to the origin; as in an event, they tell the uses of a helper apart
 }
 
-// Callers finds the callers of ranges, and remembers them: to read and name a deep stack takes far longer than to encode a
+// Callers finds the callers of ranges, and remembers them: to name the functions of a stack takes far longer than to encode a
 // small map. The zero value is ready.
 type Callers struct {
 	isHidden map[[12]uintptr]bool // by the stack of an event, which reaches the function that has called reflect
 	byStack  map[deepStack]*Caller
+	stack    deepStack // a buffer
 }
 
 type deepStack [128]uintptr
@@ -37,20 +38,31 @@ func (all *Callers) OfRange(e *Event) *Caller {
 		return nil
 	}
 	if all.byStack == nil {
-		*all = Callers{map[[12]uintptr]bool{}, map[deepStack]*Caller{}}
+		all.isHidden = map[[12]uintptr]bool{}
+		all.byStack = map[deepStack]*Caller{}
 	}
-	var stack deepStack
-	n := runtime.Callers(2, stack[:])
-	if all.byStack[stack] == nil {
-		all.byStack[stack] = callerIn(framesOfRange(stack[:n]))
-		all.isHidden[e.Stack] = all.byStack[stack] == nil
+	n := readStack(all.stack[:])
+	clear(all.stack[n:])
+	c := all.byStack[all.stack]
+	if c == nil {
+		c = callerIn(framesOfRange(all.stack[:n]))
+		all.byStack[all.stack] = c
+		all.isHidden[e.Stack] = c == nil
 	}
-	return all.byStack[stack]
+	return c
+}
+
+// readStack is like runtime.Callers. Unless caulk check is older than this package, it follows the frame pointers, which is far faster.
+func readStack(pcs []uintptr) int {
+	if v, ok := controls.(interface{ CaulkStack([]uintptr) int }); ok {
+		return v.CaulkStack(pcs)
+	}
+	return runtime.Callers(1, pcs)
 }
 
 // framesOfRange returns the frames of a hook's stack from package reflect on, without those of the runtime.
 func framesOfRange(stack Stack) (list []runtime.Frame) {
-	frames := runtime.CallersFrames(slices.Clone(stack)) // without the copy, every stack would be allocated on the heap
+	frames := runtime.CallersFrames(stack)
 	for more := true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()

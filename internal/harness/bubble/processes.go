@@ -41,6 +41,13 @@ var runsProcesses, _ = any((*runtime.Frames)(nil)).(processRunner)
 // copied without write barriers. Nodes do not notice the collector: their weak pointers lose nothing until one calls runtime.GC.
 func RunProcesses(p Processes, run func()) { runsProcesses.CaulkRunProcesses(p, run) }
 
+// ShareUUIDs gives the nodes of the caller's bubble one state of uuid.NewV7, even if they have their own variables.
+func ShareUUIDs() {
+	if v, ok := controls.(interface{ CaulkShareUUIDs() }); ok {
+		v.CaulkShareUUIDs()
+	}
+}
+
 // Deepen completes the stack of the event that Processes.Hook is handling.
 func Deepen(e *Event) { runsProcesses.CaulkDeepen(e) }
 

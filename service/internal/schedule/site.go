@@ -179,7 +179,9 @@ func (c *Control) site(e *bubble.Event) *Site {
 }
 
 // callerSite returns the site of the code for which reflect makes a range. If that code cannot see the order, it returns
-// the site of the range itself. The site of a library has no isLibrary: kept paths with LibrarySwitches have no moves for it.
+// the site of the range itself.
+//
+// It leaves isLibrary unset on purpose: kept paths with LibrarySwitches have no moves for such a range.
 func (c *Control) callerSite(e *bubble.Event, inReflect *Site) *Site {
 	caller := c.callers.OfRange(e)
 	if caller == nil {

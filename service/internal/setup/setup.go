@@ -32,7 +32,7 @@ type Test struct {
 	Complete *rules.Faults // with an effort: the faults with which it must be complete all the same; can be nil
 	Seed     uint64        // of the random executions
 
-	Extra schedule.Extra // has switches and choices too
+	Extra schedule.Extra // the sites that this search checks beyond the usual ones
 
 	// IsSecondSearch is set if a violation is known. The random executions then end as soon as the complete search has finished.
 	IsSecondSearch bool

@@ -73,21 +73,36 @@ func ordersOfGob() int {
 	return len(seen)
 }
 
-func TestOrdersOfGobSubject(t *testing.T) {
+func TestStandardLibrarySubject(t *testing.T) {
 	if os.Getenv(subjectVariable) == "" {
 		t.Skip("another test runs this one")
 	}
-	sim.Check(t, only(0, 1), alone(func(w *sim.World) { w.Fail("seen", "%d orders", ordersOfGob()) }))
+	o := only(0, 1)
+	o.Isolate = true
+	sim.Check(t, o, func(w *sim.World) {
+		ids := make(chan uuid.UUID, 1)
+		w.Node(func(*sim.Node) {
+			for range 20_000 { // this takes the time in the IDs 5 ms ahead of the clock
+				uuid.NewV7()
+			}
+			ids <- uuid.NewV7()
+		})
+		w.Node(func(*sim.Node) {
+			first := <-ids
+			w.Fail("seen", "orders %d, rise %t", ordersOfGob(), first.Compare(uuid.NewV7()) < 0)
+		})
+		w.Eventually("it returns", func() error { return nil })
+	})
 }
 
-func TestAKeptPlanHasTheOrdersOfItsFormat(t *testing.T) {
-	for format, want := range map[string]string{"v4": "seen: 1 orders", "v5": "seen: 2 orders"} {
+func TestAKeptPlanHasTheStandardLibraryOfItsFormat(t *testing.T) {
+	for format, want := range map[string]string{"v4": "seen: orders 1, rise true", "v5": "seen: orders 2, rise false"} {
 		t.Run(format, func(t *testing.T) {
 			dir := t.TempDir()
-			folder := filepath.Join(dir, "testdata", "caulk", "TestOrdersOfGobSubject")
+			folder := filepath.Join(dir, "testdata", "caulk", "TestStandardLibrarySubject")
 			check(os.MkdirAll(folder, 0o700))
 			check(os.WriteFile(filepath.Join(folder, "a.plan"), fmt.Appendf(nil, `{"Format": "caulk/plan/%s"}`, format), 0o600))
-			output, _ := runSubject(t, dir, "gob", "-test.run=^TestOrdersOfGobSubject$")
+			output, _ := runSubject(t, dir, "standard", "-test.run=^TestStandardLibrarySubject$")
 			contains(t, output, want, "this is the kept path")
 		})
 	}

@@ -18,7 +18,13 @@ func (k *Kernel) Drive(t *testing.T, seed uint64, drive func()) {
 		p.Semaphore, p.Frozen = k.semaphore, k.Variables.Code // a goroutine from the program's own initialization would see a node's variables
 	}
 	ignore := func(bubble.Event) (uint64, bool) { return 0, false } // only nodes have events
-	bubble.RunProcesses(p, func() { bubble.Drive(t, seed, ignore, drive) })
+	inBubble := func() {
+		if k.Legacy.SharedUUIDs {
+			bubble.ShareUUIDs()
+		}
+		drive()
+	}
+	bubble.RunProcesses(p, func() { bubble.Drive(t, seed, ignore, inBubble) })
 }
 
 // firstStack is enough for most goroutines, with the hook on top. To grow a stack takes longer than most of them run.

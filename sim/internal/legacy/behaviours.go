@@ -35,6 +35,9 @@ type Behaviours struct {
 	// FixedIndirectRanges gives one order to a map that reflect or an encoder visits for checked code.
 	FixedIndirectRanges bool
 
+	// SharedUUIDs makes the IDs of uuid.NewV7 rise across all nodes, even if those are isolated.
+	SharedUUIDs bool
+
 	// Clocks
 
 	// StaggersOnlyFirstBoot adds a random delay to the first start of a node, and none to restarts.

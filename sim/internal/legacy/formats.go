@@ -8,7 +8,7 @@ const (
 	V1 Format = "caulk/plan/v1"
 	V2 Format = "caulk/plan/v2"
 	V3 Format = "caulk/plan/v3"
-	V4 Format = "caulk/plan/v4" // also has neither small buffers nor stalls of nested read locks
+	V4 Format = "caulk/plan/v4" // has neither small buffers nor stalls of nested read locks
 )
 
 // Formats returns all earlier formats.
@@ -29,6 +29,7 @@ func (f Format) Behaviours() Behaviours {
 		DrawsForEveryRange:   isV1,
 		FourMapOrders:        isV1,
 		FixedIndirectRanges:  isV1 || isV2 || isV3 || isV4,
+		SharedUUIDs:          isV1 || isV2 || isV3 || isV4,
 
 		StaggersOnlyFirstBoot: isV1,
 		NoDiskTicks:           isV1,
