@@ -52,10 +52,16 @@ func (all *Callers) OfRange(e *Event) *Caller {
 	return c
 }
 
-// readStack is like runtime.Callers. Unless caulk check is older than this package, it follows the frame pointers, which is far faster.
+// stacks is nil if caulk check is older than indirect ranges.
+var stacks, _ = controls.(interface{ CaulkStack([]uintptr) int })
+
+// KnowsUnsortedJSON reports whether caulk check tells the unsorted ranges of encoding/json/v2 from the sorted ones.
+func KnowsUnsortedJSON() bool { return stacks != nil }
+
+// readStack is like runtime.Callers. If it can, it follows the frame pointers, which is far faster.
 func readStack(pcs []uintptr) int {
-	if v, ok := controls.(interface{ CaulkStack([]uintptr) int }); ok {
-		return v.CaulkStack(pcs)
+	if stacks != nil {
+		return stacks.CaulkStack(pcs)
 	}
 	return runtime.Callers(1, pcs)
 }
