@@ -121,10 +121,29 @@ func matchFailures(failures, texts []string) (unexcused, unused []string) {
 	return unexcused, unused
 }
 
-// covers reports whether a text with wildcards matches the whole of a failure.
+// quotedChoice matches a choice of two numbers, such as (5|6), in the result of regexp.QuoteMeta.
+var quotedChoice = regexp.MustCompile(`\\\((\d+)\\\|(\d+)\\\)`)
+
+// covers reports whether a text with wildcards and choices matches the whole of a failure.
 func covers(text, failure string) bool {
 	pattern := strings.ReplaceAll(regexp.QuoteMeta(text), regexp.QuoteMeta(wildcard), ".*")
+	pattern = quotedChoice.ReplaceAllString(pattern, "($1|$2)")
 	return regexp.MustCompile("^" + pattern + "$").MatchString(failure)
+}
+
+func TestAChoiceCoversOnlyItsNumbers(t *testing.T) {
+	const text = "in ...jsonl:(5|6) <nil>"
+	for failure, want := range map[string]bool{
+		"in a.jsonl:5 <nil>":  true,
+		"in a.jsonl:6 <nil>":  true,
+		"in a.jsonl:7 <nil>":  false,
+		"in a.jsonl:56 <nil>": false,
+		"in a.jsonl:5":        false,
+	} {
+		if got := covers(text, failure); got != want {
+			t.Errorf("%q covers %q: %t, want %t", text, failure, got, want)
+		}
+	}
 }
 
 func TestAnExcuseCoversOnlyItsText(t *testing.T) {
