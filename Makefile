@@ -222,6 +222,7 @@ parallel: ## the workers of a search, under the race detector
 
 race: ## the quick tests of what runs in several goroutines, under the race detector
 	go $(TEST) -race -timeout 20m $(CONCURRENT)
+	.ci/atleast 7 go run ./cmd/caulk check -C service/internal/testonly/cases -vet=off -race -run 'TestExit$$|PanicInOwnGoroutine|Controlled.*Ranges' .
 
 test: ### the long tests of the main module
 	CAULK_LONG=1 go $(TEST) -timeout 30m -skip '$(REFERENCES)' $(LONG)

@@ -20,6 +20,8 @@ func SelfTest(rt *bubble.Runtime) error {
 		main, _ := bubble.Self()
 		c := NewControl(nil)
 		bubble.Control(func(e bubble.Event) (uint64, bool) {
+			c.mu.Lock() // several goroutines report, and the race detector sees no other order between them
+			defer c.mu.Unlock()
 			site := c.site(&e)
 			if e.Goroutine == main || site.Package != "github.com/caulk-go/caulk/service/internal/schedule" {
 				return 0, false
