@@ -12,6 +12,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/scenario"
 	"github.com/caulk-go/caulk/trace"
@@ -114,6 +115,7 @@ type facts struct {
 // read reads all fields of testdata/marks.json.
 func read(t *testing.T) facts {
 	t.Helper()
+	checkout.Require(t)
 	file, err := os.Open("../testdata/marks.json")
 	if err != nil {
 		t.Fatal(err)

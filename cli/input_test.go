@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/internal/checkout"
 )
 
 // changedRun is a command line, after a change of the file that it reads.
@@ -41,7 +42,8 @@ func checkChangedRuns(t *testing.T, line, file string, runs []changedRun) {
 }
 
 func TestChangedTraces(t *testing.T) {
-	archive, err := zip.OpenReader("../validate/testdata/f13cef4.zip")
+	checkout.Require(t)
+	archive, err := zip.OpenReader("../validate/testdata/f13cef4/traces.zip")
 	if err != nil {
 		t.Fatal(err)
 	}

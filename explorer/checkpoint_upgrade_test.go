@@ -11,6 +11,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/google/go-cmp/cmp"
@@ -20,6 +21,7 @@ import (
 // between two writes, or lack the notices of a new process.
 func TestCheckpointsOfReleases(t *testing.T) {
 	longtest.Require(t)
+	checkout.Require(t)
 	files, _ := filepath.Glob("testdata/checkpoints/*.checkpoint")
 	if len(files) == 0 {
 		t.Fatal("there are no checkpoints")
@@ -74,6 +76,7 @@ func TestCheckpointsOfReleases(t *testing.T) {
 }
 
 func TestAnOutdatedCheckpointIsNeverOverwritten(t *testing.T) {
+	checkout.Require(t)
 	old, err := os.ReadFile("testdata/checkpoints/again-resend.checkpoint")
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -51,6 +52,7 @@ type facts struct {
 
 func readFacts(t *testing.T) facts {
 	t.Helper()
+	checkout.Require(t)
 	data, err := os.ReadFile("../testdata/marks.json")
 	if err != nil {
 		t.Fatal(err)

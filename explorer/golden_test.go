@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -47,6 +48,7 @@ func wiped(t *testing.T, name string, id model.ID) model.System {
 // golden compares with a file of testdata, or writes it.
 func golden(t *testing.T, name, got string) {
 	t.Helper()
+	checkout.Require(t)
 	file := filepath.Join("testdata", name+".golden")
 	if *update && !weakHash {
 		if err := os.WriteFile(file, []byte(got), 0o666); err != nil {

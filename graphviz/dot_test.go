@@ -13,6 +13,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
+	"github.com/caulk-go/caulk/internal/checkout"
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")
@@ -29,6 +30,7 @@ func dot(t testing.TB, d *explorer.Diagram) string {
 // golden compares got with a file in testdata.
 func golden(t *testing.T, file, got string) {
 	t.Helper()
+	checkout.Require(t)
 	path := filepath.Join("testdata", file)
 	if *update {
 		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
@@ -205,6 +206,7 @@ func TestKeptPathComesFirst(t *testing.T) {
 }
 
 func TestGreenRunListsCalls(t *testing.T) {
+	checkout.Require(t) // in the module cache, the service is a dependency, whose lines are not shown
 	out := runFailing(t, t.TempDir(), "unused", false, "-test.v", "-caulk.details")
 	want := `calls reached:\n +payment.go:\d+  orders.Get\n +payment.go:\d+  bank.Charge\n +payment.go:\d+  orders.Put\n +warning: the fake locks was never called\n`
 	if !regexp.MustCompile(want).MatchString(out) {

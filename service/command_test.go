@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/harness/recheck"
 	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/servicetest"
@@ -36,6 +37,7 @@ func commandSystem(t *testing.T, test Test[int]) *model.System {
 
 func readOldPath(t *testing.T, name string) trace.Path {
 	t.Helper()
+	checkout.Require(t)
 	file, err := os.Open(filepath.Join("testdata", "02006a8", name+".json"))
 	if err != nil {
 		t.Fatal(err)

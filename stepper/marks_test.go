@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
@@ -41,6 +42,7 @@ type facts struct {
 
 // TestMarks explores the Mark series, and compares the results with known ones.
 func TestMarks(t *testing.T) {
+	checkout.Require(t)
 	data, err := os.ReadFile("../testdata/marks.json")
 	if err != nil {
 		t.Fatal(err)

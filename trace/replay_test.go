@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
@@ -37,6 +38,7 @@ func marked(t *testing.T, algo string) model.System {
 }
 
 func TestReplayPublishedPath(t *testing.T) {
+	checkout.Require(t)
 	data, err := os.ReadFile("../testdata/marks.json")
 	if err != nil {
 		t.Fatal(err)

@@ -4,7 +4,6 @@ import (
 	"archive/zip"
 	"fmt"
 	"os"
-	"path/filepath"
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/model"
@@ -13,10 +12,10 @@ import (
 
 // The traces of a run name their algorithm and its setting, from which the system is made again.
 func Example() {
-	dir := unzip("testdata/f13cef4.zip") // has a folder of traces for each run
+	dir := unzip("testdata/mark5.zip") // the traces of one run
 	defer os.RemoveAll(dir)
 
-	setting, files, err := validate.Setting([]string{filepath.Join(dir, "mark5")})
+	setting, files, err := validate.Setting([]string{dir})
 	must(err)
 	algorithm, err := model.FindAlgorithm(algos.All(), setting.Algo)
 	must(err)

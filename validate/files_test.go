@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/validate"
@@ -24,13 +25,14 @@ import (
 // change can be nil, or changes the one of agent 1.
 func firstTraces(t *testing.T, algo string, change func([]byte) []byte) string {
 	t.Helper()
+	checkout.Require(t)
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	archive, err := zip.OpenReader("testdata/f13cef4.zip")
+	archive, err := zip.OpenReader("testdata/f13cef4/traces.zip")
 	must(err)
 	defer archive.Close()
 	traces, err := fs.Sub(archive, algo)

@@ -7,11 +7,13 @@ import (
 	"github.com/caulk-go/caulk/examples/protocols/fencing"
 	"github.com/caulk-go/caulk/examples/protocols/staleisr"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/scenario"
 )
 
 func TestMistakesCanBePlanted(t *testing.T) {
+	checkout.Require(t)
 	t.Chdir("../..")
 	var mistakes []subject
 	for _, suite := range []string{"mistakes", "stalls"} {
@@ -32,6 +34,7 @@ func TestMistakesCanBePlanted(t *testing.T) {
 }
 
 func TestHalfOfEachSuiteIsSetAside(t *testing.T) {
+	checkout.Require(t)
 	t.Chdir("../..")
 	for _, suite := range []string{"bugs", "rounds", "mistakes", "stalls"} {
 		tuning, _ := halfOf(suite, "tuning")

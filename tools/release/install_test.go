@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -79,7 +80,7 @@ func TestInstallCommit(t *testing.T) {
 	for _, dir := range dirs {
 		t.Run(moduleName(dir), func(t *testing.T) {
 			if dir == "." {
-				firstTest(t, from, dir)
+				testImported(t, firstTest(t, from, dir), hash)
 				return
 			}
 			defer func() {
@@ -102,6 +103,21 @@ func TestInstallCommit(t *testing.T) {
 		})
 	}
 	t.Run("command", func(t *testing.T) { installCommand(t, from) })
+}
+
+// testImported runs the tests that go test all can reach in the main module: those of its public libraries, and of what they import.
+func testImported(t *testing.T, user shell, commit string) {
+	user.run(t, "go get -t "+Module+"/...@"+commit)
+	private := regexp.MustCompile(`/(bench|cmd|examples|internal)(/|$)`)
+	public := slices.DeleteFunc(strings.Fields(user.run(t, "go list "+Module+"/...")), private.MatchString)
+	imported := strings.Fields(user.run(t, "go list -deps "+strings.Join(public, " ")))
+	imported = slices.DeleteFunc(imported, func(pkg string) bool { return !strings.HasPrefix(pkg, Module+"/") })
+	if !slices.Contains(imported, Module+"/explorer/internal/bfs") {
+		t.Fatalf("internal packages are missing from %v", imported)
+	}
+	// The tests are the quick ones, and get the default flags of a user.
+	user.env = append(slices.Clip(user.env), "CAULK_LONG=", "GOFLAGS=-modcacherw")
+	user.run(t, "go test -vet=off -timeout 30m "+strings.Join(imported, " "))
 }
 
 // TestInstallRelease does what users do after a release, with a tagged copy of this checkout, by Git and from a proxy.

@@ -15,6 +15,7 @@ import (
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
@@ -88,6 +89,7 @@ var transcripts = map[string]transcript{
 }
 
 func TestTranscripts(t *testing.T) {
+	checkout.Require(t)
 	for name, c := range transcripts {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
