@@ -69,6 +69,12 @@ func goEnvironment(t *testing.T) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if longtest.Enabled() {
+		// A new module needs the go.mod of every module in the graph, which a build of caulk does not download.
+		if out, err := exec.Command("go", "mod", "graph").CombinedOutput(); err != nil {
+			t.Fatalf("go mod graph: %v\n%s", err, out)
+		}
+	}
 	cache, modules, _ := strings.Cut(strings.TrimSpace(string(caches)), "\n")
 	return []string{
 		"CAULK=" + root, "GOCACHE=" + cache, "GOMODCACHE=" + modules,
