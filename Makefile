@@ -59,7 +59,7 @@ TEST := test -vet=off
 # analyse runs a checker on all code and tests: those of every module, and those behind build tags.
 define analyse
 	$(1) ./...
-	$(1) -tags weakhash ./explorer/...
+	$(1) -tags weakhash $(call packagesWith,'^//go:build.*weakhash')
 	@for m in $(NESTED); do echo "in $$m"; (cd $$m && $(1) ./...) || exit; done
 endef
 

@@ -9,9 +9,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/model"
 )
+
+const weakHash = stateset.WeakHash
 
 var update = flag.Bool("update", false, "rewrite testdata/*.golden")
 

@@ -20,7 +20,7 @@ func TestPartition(t *testing.T) {
 func partitionAgrees[K Words](t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	most := longtest.Scale(5000, 20_000)
-	if weakHash {
+	if WeakHash {
 		most = 1000
 	}
 	for _, keys := range []uint64{1, 40, uint64(most) / 4, 1 << 40} { // the number of possible keys
@@ -75,7 +75,7 @@ func randomKey[K Words](r *rand.Rand, keys uint64) (k K) {
 // A partition can contain millions of states, as in searches with billions of states.
 func TestPartitionOfMillions(t *testing.T) {
 	longtest.Require(t)
-	if weakHash {
+	if WeakHash {
 		t.Skip("with a weak hash it would take hours")
 	}
 	const most = 1<<22 + 1000

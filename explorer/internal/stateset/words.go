@@ -94,3 +94,6 @@ func AndNot[K Words](k, l *K) (rest K) {
 	}
 	return rest
 }
+
+// WeakHash reports whether this is the build for tests in which almost all states collide.
+const WeakHash = hashMask != ^uint64(0)

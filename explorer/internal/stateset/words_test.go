@@ -2,12 +2,9 @@ package stateset
 
 import "testing"
 
-// weakHash reports whether this build has weak hashes.
-const weakHash = hashMask != ^uint64(0)
-
 // The hash depends on every bit of a key, and distributes keys over all partitions.
 func TestHash(t *testing.T) {
-	if weakHash {
+	if WeakHash {
 		t.Skip("this build's hash is weak on purpose")
 	}
 	t.Run("1 word", hashSpreads[[1]uint64])
