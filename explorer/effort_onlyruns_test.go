@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
 // Fair runs are one of three orders, so a hunt that makes nothing else makes about three times as many.
 func TestLaterHuntsMakeOnlyFairRunsIfOnlyLivenessIsOpen(t *testing.T) {
+	longtest.RequireOrRace(t)
 	runsWith := func(others ...model.Property) int64 {
 		t.Helper()
 		sys := replication(3, true)

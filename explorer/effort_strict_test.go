@@ -5,12 +5,14 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/model"
 )
 
 // A proof of this system is out of reach, so only a caveat that fails the test can cause the repayment.
 func TestOnlyACaveatThatFailsATestGetsTheLoanRepaid(t *testing.T) {
+	longtest.RequireOrRace(t)
 	algorithm := *wheelwork
 	algorithm.Make = func(c model.Config) model.System {
 		sys := wheelwork.Make(c)

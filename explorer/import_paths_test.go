@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/schedule"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/google/go-cmp/cmp"
 )
@@ -59,6 +60,7 @@ func spreadingHearsay[P any](hops int) model.System {
 }
 
 func TestEffortDoesNotDependOnImportPaths(t *testing.T) {
+	longtest.RequireOrRace(t)
 	const never = -1
 	for _, c := range []struct {
 		strategy schedule.Kind

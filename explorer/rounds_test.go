@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/google/go-cmp/cmp"
 )
@@ -155,6 +156,7 @@ func holdingFirst(last int, wait func()) func(round int) {
 }
 
 func TestRoundsDoNotDependOnGoroutines(t *testing.T) {
+	longtest.RequireOrRace(t)
 	forEachLottery(t, func(t *testing.T, l lottery, want *explorer.Report, last int) {
 		for _, workers := range []int{2, 5} {
 			var hasLastBegun atomic.Bool
@@ -193,6 +195,7 @@ func throughJSON(t *testing.T, r *explorer.Report) *explorer.Report {
 }
 
 func TestMergedShardsGiveTheReportOfOneMachine(t *testing.T) {
+	longtest.RequireOrRace(t)
 	forEachLottery(t, func(t *testing.T, l lottery, want *explorer.Report, _ int) {
 		s := l.shards(t, 3)
 		wantSameReport(t, "three shards", want, merged(t, s...))
@@ -202,6 +205,7 @@ func TestMergedShardsGiveTheReportOfOneMachine(t *testing.T) {
 }
 
 func TestMergeNamesAMissingShardOfAnEffort(t *testing.T) {
+	longtest.RequireOrRace(t)
 	s := lottery{}.shards(t, 3)
 	r := merged(t, s[0], s[2])
 	if b := r.EndedBy(); b.Name != explorer.BoundShards || b.Limit != "2/3" || r.Effort.Rounds.Made != allRounds*2/3 {

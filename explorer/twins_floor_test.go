@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -80,6 +81,7 @@ func (c corridor) mustProve(t *testing.T) *explorer.TwinsReport {
 }
 
 func TestAProofWithTheFaultsIsPreferredToALargerOne(t *testing.T) {
+	longtest.RequireOrRace(t)
 	r := corridor{wipedDoors: 14}.mustProve(t)
 	if _, lacksWipe := r.Proof.Lowered["max-wipes"]; lacksWipe {
 		t.Errorf("the proof is %+v, want one with the wipe", r.Proof)
@@ -91,6 +93,7 @@ func TestAProofWithTheFaultsIsPreferredToALargerOne(t *testing.T) {
 }
 
 func TestAHopelessWholeProofIsGivenUpButTheFixIsSampled(t *testing.T) {
+	longtest.RequireOrRace(t)
 	e := corridor{}.mustProve(t).Fixed.Effort
 	if e.Spent >= 3 {
 		t.Errorf("the fixed twin has spent %.2f efforts, which is the whole allowance of its proofs", e.Spent)
@@ -105,6 +108,7 @@ func TestAHopelessWholeProofIsGivenUpButTheFixIsSampled(t *testing.T) {
 }
 
 func TestALostActivityIsNoProductOfTheShrinking(t *testing.T) {
+	longtest.RequireOrRace(t)
 	isLoss := func(c explorer.Caveat) bool { return c.Kind == explorer.CaveatLostActivity }
 	for restsFrom, want := range map[int]bool{4: false, 41: true} {
 		r := corridor{restsFrom: restsFrom}.mustProve(t)
@@ -115,6 +119,7 @@ func TestALostActivityIsNoProductOfTheShrinking(t *testing.T) {
 }
 
 func TestTwinsNameTheSmallestSettingWithTheBug(t *testing.T) {
+	longtest.RequireOrRace(t)
 	got := corridor{wipedDoors: 14}.mustProve(t).Smallest
 	if want := map[string]int{"rooms": 3, "max-wipes": 0}; got == nil || !maps.Equal(got.Lowered, want) || len(got.Flags) == 0 {
 		t.Errorf("the smallest setting is %+v, want %v", got, want)
@@ -162,6 +167,7 @@ func proveTwins(t *testing.T, broken, fixed explorer.Twin) *explorer.TwinsReport
 
 // With a=1, neither twin serves, so a proof there must not replace the one that has shown the loss.
 func TestAKnownLossIsNotHiddenByAnotherSetting(t *testing.T) {
+	longtest.RequireOrRace(t)
 	top := func(a, b int) int {
 		if a == 2 && b == 2 {
 			return 1 << 30
@@ -175,6 +181,7 @@ func TestAKnownLossIsNotHiddenByAnotherSetting(t *testing.T) {
 }
 
 func TestAFloorThatIsHarderThanTheWholeCostsNoProof(t *testing.T) {
+	longtest.RequireOrRace(t)
 	top := func(a, b int) int {
 		if a == 2 && b == 2 {
 			return 3000

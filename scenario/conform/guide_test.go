@@ -4,6 +4,7 @@ import (
 	"maps"
 	"testing"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -39,6 +40,7 @@ func (s *store) Do(m model.Move) numbers {
 }
 
 func TestMissingSync(t *testing.T) {
+	longtest.RequireOrRace(t)
 	sys := paying(model.Of(durable{machine{next: func(_, n int) (int, numbers) { return n, nil }}}), 7)
 	restarts(&sys)
 	for syncs, want := range map[bool]string{false: "crashes and restarts", true: ""} {

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -123,6 +124,7 @@ type replier struct{ caller }
 func (replier) Receive(s bool, _ model.Message[int]) (bool, numbers) { return s, model.Send(2, 2) }
 
 func TestWhatTimeExcuses(t *testing.T) {
+	longtest.RequireOrRace(t)
 	const excused = "to see the first: a command"
 	type node = *scripted
 	for name, c := range map[string]struct {

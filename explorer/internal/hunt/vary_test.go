@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -162,6 +163,7 @@ func (l gambler) system() model.System {
 }
 
 func TestVaryInventsNoViolation(t *testing.T) {
+	longtest.Require(t)
 	var safe, found int
 	for seed := range uint64(150) {
 		large := newSearch(t, gambler{seed, 3}.system())
