@@ -12,7 +12,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/checkout"
+	"github.com/caulk-go/caulk/internal/sys/checkout"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/scenario"
 	"github.com/caulk-go/caulk/trace"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/cli/internal/command"
-	"github.com/caulk-go/caulk/internal/checkout"
+	"github.com/caulk-go/caulk/internal/sys/checkout"
 )
 
 // changedRun is a command line, after a change of the file that it reads.

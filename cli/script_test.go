@@ -17,8 +17,8 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/cli"
-	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/sys/checkout"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden sections of the scripts")

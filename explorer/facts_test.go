@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/algos"
-	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/sys/checkout"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
-	"github.com/caulk-go/caulk/internal/checkout"
+	"github.com/caulk-go/caulk/internal/sys/checkout"
 	"github.com/caulk-go/caulk/model"
 )
 

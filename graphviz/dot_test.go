@@ -13,7 +13,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
-	"github.com/caulk-go/caulk/internal/checkout"
+	"github.com/caulk-go/caulk/internal/sys/checkout"
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")

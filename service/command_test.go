@@ -12,10 +12,10 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/harness/recheck"
 	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/sys/checkout"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

@@ -15,8 +15,8 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/caulk-go/caulk/algos"
-	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/sys/checkout"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/validate"
 )

@@ -7,8 +7,8 @@ import (
 	"github.com/caulk-go/caulk/examples/protocols/fencing"
 	"github.com/caulk-go/caulk/examples/protocols/staleisr"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/sys/checkout"
 	"github.com/caulk-go/caulk/scenario"
 )
 

@@ -9,9 +9,11 @@ import (
 	"golang.org/x/tools/go/analysis/analysistest"
 
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/sys/checkout"
 )
 
 func TestCounters(t *testing.T) {
+	checkout.Require(t)
 	a := countersAnalyzer()
 	if err := a.Flags.Set("report", "true"); err != nil {
 		t.Fatal(err)
@@ -20,6 +22,7 @@ func TestCounters(t *testing.T) {
 }
 
 func TestMethods(t *testing.T) {
+	checkout.Require(t)
 	a := methodsAnalyzer()
 	if err := a.Flags.Set("report", "true"); err != nil {
 		t.Fatal(err)
@@ -28,6 +31,7 @@ func TestMethods(t *testing.T) {
 }
 
 func TestCopies(t *testing.T) {
+	checkout.Require(t)
 	a := copiesAnalyzer()
 	if err := a.Flags.Set("report", "true"); err != nil {
 		t.Fatal(err)
@@ -36,6 +40,7 @@ func TestCopies(t *testing.T) {
 }
 
 func TestNotesKeepTheExitStatus(t *testing.T) {
+	checkout.Require(t)
 	longtest.Require(t)
 	tool := filepath.Join(t.TempDir(), "caulk-vet.exe")
 	if out, err := exec.Command("go", "build", "-o", tool, ".").CombinedOutput(); err != nil {

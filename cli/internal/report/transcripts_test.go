@@ -15,9 +15,9 @@ import (
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/checkout"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/wording"
+	"github.com/caulk-go/caulk/internal/sys/checkout"
 	"github.com/caulk-go/caulk/model"
 )
 

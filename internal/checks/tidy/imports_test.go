@@ -12,7 +12,7 @@ import (
 // folder with everything in it.
 var inward = []string{
 	"internal/longtest",
-	"internal/checkout",
+	"internal/sys/checkout",
 	"internal/printable",
 	"internal/sys/hostname",
 	"internal/sys/authority",

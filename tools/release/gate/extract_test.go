@@ -22,7 +22,7 @@ const userModule = "example.org/released"
 
 // userCode matches the folders with code that a user could have written: examples, tests with known
 // verdicts, and their helpers.
-const userCode = `(?:[a-z/]+/)?(?:examples|internal/(?:testonly/)?(?:cases|reference/threads)|internal/longtest)\b`
+const userCode = `(?:[a-z/]+/)?(?:examples|internal/(?:testonly/)?(?:cases|reference/threads)|internal/(?:longtest|sys/checkout))\b`
 
 // libraries matches the internal packages that tests use as tools, for example to print a value.
 // They import nothing else of caulk, so the tests get the release's copy.
@@ -80,6 +80,7 @@ func asUserFile(name, text string) (_ string, isKept bool) {
 	case strings.Contains(name, "internal/"):
 		return "", false
 	case externalTest.MatchString(text):
+		text = strings.ReplaceAll(text, "stateset.WeakHash", "false") // a user's build never has that tag
 		// Most tests of explorer use this test-only form of Explore, only to save time.
 		return strings.ReplaceAll(text, "explorer.ExploreCopies(", "explorer.Explore("), true
 	case toolFolder.MatchString(name):

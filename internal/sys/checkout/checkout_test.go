@@ -7,7 +7,7 @@ import (
 
 // A wrong skip in a checkout would silently turn other tests off.
 func TestRequireSkipsExactlyWhereDataIsMissing(t *testing.T) {
-	_, err := os.Stat("../../testdata/marks.json")
+	_, err := os.Stat("../../../testdata/marks.json")
 	hasData := err == nil
 	hasRun := false
 	t.Run("guarded", func(t *testing.T) {
