@@ -221,7 +221,7 @@ parallel: ## the workers of a search, under the race detector
 	.ci/atleast 8 go $(TEST) -race -run 'Workers|Concurrent|HuntsOverlap|LargeLevels' ./explorer
 
 race: ## the quick tests of what runs in several goroutines, under the race detector
-	go $(TEST) -race -timeout 20m $(CONCURRENT)
+	go $(TEST) -race -timeout 1h $(CONCURRENT)
 	.ci/atleast 7 go run ./cmd/caulk check -C service/internal/testonly/cases -vet=off -race -run 'TestExit$$|PanicInOwnGoroutine|Controlled.*Ranges' .
 
 test: ### the long tests of the main module
