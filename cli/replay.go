@@ -61,7 +61,7 @@ func replay(c *command.Call) error {
 	if c.IsSet("max-behind") && c.Err() == nil {
 		path = withMaxBehind(path, *sys.MaxBehind)
 	}
-	options := recheck.Options{LeaveOut: c.Bool("leave-out"), Search: flags.ReadSearch(c, sys), Unexplored: c.Unexplored}
+	options := recheck.Options{LeaveOut: c.Bool("leave-out"), Search: flags.ReadSearch(c, sys)}
 	checkReplayGraph(c)
 	checkDebug(c, sys)
 	out := output.Open(c, "dot", "svg", "png", "sequence", "html")

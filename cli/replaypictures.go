@@ -96,7 +96,7 @@ func pathPictures(c *command.Call, sys *model.System, path []trace.Step, told *s
 		func(w io.Writer) error { return graphviz.SVG(ctx, w, diagram) },
 		func(w io.Writer) error { return graphviz.PNG(ctx, w, diagram) })
 	contents["sequence"] = func(w io.Writer) error {
-		chart := sequence.New(sys, path, walk.Walk{Story: told})
+		chart := sequence.New(sys, path, told)
 		chart.End, chart.Fine = caption, !fails
 		return writeSequence(c, w, chart)
 	}

@@ -113,9 +113,5 @@ func (serviceSubject) Search(c *command.Call, sys *model.System, o explorer.Opti
 	}
 	meter := showProgress(c, &o, "")
 	defer meter.Clear()
-	r, err := servicetest.Of(sys).Explore(c.Context, o)
-	if r != nil {
-		servicetest.LeftOut(r, c.Unexplored)
-	}
-	return r, err
+	return servicetest.Of(sys).Explore(c.Context, o)
 }

@@ -53,7 +53,8 @@ func TestMergeComparesSubjects(t *testing.T) {
 		var shards []*explorer.Report
 		for i, caveats := range []list{test.first, test.second} {
 			shard := explorer.Shard{Number: i + 1, Of: 2}
-			shards = append(shards, &explorer.Report{Verdict: explorer.Incomplete, Shard: shard, Seed: new(uint64), Walks: new(int64), Caveats: caveats})
+			stored := &explorer.Report{Verdict: explorer.Incomplete, Shard: shard, Seed: new(uint64), Walks: new(int64), Caveats: caveats}
+			shards = append(shards, reread(t, stored))
 		}
 		r, err := explorer.Merge(shards)
 		if err != nil {

@@ -1,10 +1,6 @@
 package model
 
-import (
-	"slices"
-
-	"github.com/caulk-go/caulk/internal/agent/connection"
-)
+import "slices"
 
 // Stop restricts a property of infinite runs to the runs in which some moves happen only finitely often.
 type Stop struct {
@@ -21,7 +17,7 @@ type Stop struct {
 //
 //	converges.AssumingStop("nobody writes from some time on", func(m model.Move) bool { return m.Action == "write" })
 //
-// moves must be a pure function. It is called for faults, too, except for the break of an idle connection, and sees no Choice.
+// moves must be a pure function. It is called for faults, too, and sees no Choice. The body of a Disconnect is a Break if no message is lost.
 // The verdict names the assumption. If no fair run satisfies it, as when the action is Fair and always possible, the property is untested.
 // A search with such a property cannot use shifts. A hunt suspects a stall of it only if the moves stop by themselves in its fair runs.
 func (p Property) AssumingStop(name string, moves func(m Move) bool) Property {
@@ -40,11 +36,6 @@ func (p Property) AssumingStop(name string, moves func(m Move) bool) Property {
 // It reports whether a move must stop. A nil Stop includes none.
 func (s *Stop) Includes(m Move, before, after View) bool {
 	if s == nil || m.Kind == Reconnect {
-		return false
-	}
-	// Their budget stops these moves anyway. Up to v0.1.9, a Disconnect of agents without the method
-	// Disconnected always had a message, and a function can rely on that.
-	if signal, isSignal := m.Body.(connection.Signal); isSignal && signal == connection.Idle {
 		return false
 	}
 	return s.Moves(m.seen(), before, after)

@@ -41,7 +41,7 @@ func everything() Want {
 }
 
 func TestEverythingAsWanted(t *testing.T) {
-	if failure := mismatch(everything(), report(), nil); failure != "" {
+	if failure := mismatch(everything(), report()); failure != "" {
 		t.Error(failure)
 	}
 }
@@ -49,7 +49,7 @@ func TestEverythingAsWanted(t *testing.T) {
 // A Want without any field fails.
 func TestNothingWanted(t *testing.T) {
 	for name, w := range map[string]Want{"nothing": {}, "no properties": {Properties: map[string]explorer.Verdict{}}} {
-		if failure := mismatch(w, report(), nil); !strings.HasPrefix(failure, "The case checks nothing: ") {
+		if failure := mismatch(w, report()); !strings.HasPrefix(failure, "The case checks nothing: ") {
 			t.Errorf("%s: %q", name, failure)
 		}
 	}
@@ -65,7 +65,7 @@ func TestUntestedIsNotWanted(t *testing.T) {
 		{Want{Verdict: explorer.Holds}, false},
 		{Want{Verdict: explorer.Untested}, true},
 	} {
-		failure := mismatch(tt.want, &explorer.Report{Verdict: explorer.Untested, States: 1}, nil)
+		failure := mismatch(tt.want, &explorer.Report{Verdict: explorer.Untested, States: 1})
 		if (failure == "") != tt.passes || !tt.passes && !strings.Contains(failure, "ntested") {
 			t.Errorf("%+v: %q", tt.want, failure)
 		}
@@ -107,7 +107,7 @@ func TestEachFieldIsChecked(t *testing.T) {
 	for _, c := range changes {
 		w := everything()
 		c.want(&w)
-		failure := mismatch(w, report(), nil)
+		failure := mismatch(w, report())
 		found, wanted, _ := strings.Cut(failure, ", want ")
 		if !strings.Contains(found, "\n  "+c.field) || !strings.Contains(wanted, c.wanted) || !strings.Contains(found, c.found) {
 			t.Errorf("%s: want a failure that names it, %s and %s; got:\n%s", c.field, c.wanted, c.found, failure)
@@ -127,7 +127,7 @@ func TestAbsent(t *testing.T) {
 		"violation.path":      {Path: []string{}},
 		"violation.loop_from": {LoopFrom: new(0)},
 	} {
-		failure := mismatch(w, empty, nil)
+		failure := mismatch(w, empty)
 		if !strings.Contains(failure, "  "+field+": nothing, want ") {
 			t.Errorf("%s: want a failure that says it is absent; got:\n%s", field, failure)
 		}
@@ -136,11 +136,11 @@ func TestAbsent(t *testing.T) {
 
 func TestCheckHook(t *testing.T) {
 	w := Want{States: 99, Check: func(r *explorer.Report) error { return errors.New("the hook was given " + r.Violation.State) }}
-	if failure := mismatch(w, report(), nil); !strings.Contains(failure, "  states: ") || !strings.HasSuffix(failure, "\nthe hook was given LL") {
+	if failure := mismatch(w, report()); !strings.Contains(failure, "  states: ") || !strings.HasSuffix(failure, "\nthe hook was given LL") {
 		t.Errorf("want both failures; got:\n%s", failure)
 	}
 	w = Want{Check: func(*explorer.Report) error { return nil }}
-	if failure := mismatch(w, report(), nil); failure != "" {
+	if failure := mismatch(w, report()); failure != "" {
 		t.Error(failure)
 	}
 }
@@ -148,17 +148,16 @@ func TestCheckHook(t *testing.T) {
 func TestRefused(t *testing.T) {
 	refusal := errors.New("Receive of agent 1 panics: no")
 	for _, c := range []struct {
-		want   string
-		report *explorer.Report
-		err    error
-		says   string
+		want string
+		err  error
+		says string
 	}{
-		{"", nil, refusal, "the search returned an error: Receive of agent 1 panics: no"},
-		{"panics", nil, refusal, ""},
-		{"is not pure", nil, refusal, `the error of the search does not contain "is not pure": Receive of agent 1 panics: no`},
-		{"panics", report(), nil, `the search returned no error, but Want.Error is "panics"`},
+		{"", refusal, "the search returned an error: Receive of agent 1 panics: no"},
+		{"panics", refusal, ""},
+		{"is not pure", refusal, `the error of the search does not contain "is not pure": Receive of agent 1 panics: no`},
+		{"panics", nil, `the search returned no error, but Want.Error is "panics"`},
 	} {
-		if got := mismatch(Want{Error: c.want}, c.report, c.err); got != c.says {
+		if got := errorMismatch(c.want, &model.System{}, c.err); got != c.says {
 			t.Errorf("want %q of %v: %q, not %q", c.want, c.err, got, c.says)
 		}
 	}

@@ -36,7 +36,7 @@ func chart(t *testing.T, algo string, change func(*model.System), labels ...stri
 	if err != nil || len(o.Made) != len(labels) {
 		t.Fatalf("%v, %v", o, err)
 	}
-	return sequence.New(&sys, o.Steps(), walk.Walk{Story: walk.OfReplay(&sys, o, nil)})
+	return sequence.New(&sys, o.Steps(), walk.OfReplay(&sys, o, nil))
 }
 
 func wiped(t *testing.T) *sequence.Chart {
@@ -169,7 +169,7 @@ func ExampleChart_Mermaid() {
 func TestLabelsThatCannotBePrinted(t *testing.T) {
 	sys := model.System{Agents: []model.Node{model.Of(mark{})}}
 	steps := []trace.Step{{Move: "deliver", Label: "a\x1b[2J\nb", From: 1, To: 1, Body: "b", State: "S\x00"}}
-	c := sequence.New(&sys, steps, walk.Walk{})
+	c := sequence.New(&sys, steps, nil)
 	for _, drawn := range []string{c.Mermaid(), c.SVG(), c.Text()} {
 		if strings.ContainsAny(drawn, "\x1b\x00\t") || strings.Contains(drawn, "a\n") {
 			t.Errorf("%q holds what cannot be printed", drawn)
@@ -192,9 +192,9 @@ func TestLongLabels(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := walk.Walk{Story: walk.OfReplay(&sys, trace.Outcome{Stepper: s, Start: start, Made: moves[:1]}, nil)}
+	w := walk.OfReplay(&sys, trace.Outcome{Stepper: s, Start: start, Made: moves[:1]}, nil)
 	for state, want := range map[string]string{"S1": "S1", strings.Repeat("long ", 10): "0 → 1"} {
-		w.Story.Steps[0].State = state
+		w.Steps[0].State = state
 		if got := sequence.New(&sys, nil, w).Rows[0].State; got != want {
 			t.Errorf("beside the move to %s stands %q, want %q", state, got, want)
 		}

@@ -83,7 +83,7 @@ func wander(t *testing.T, sys *model.System, moves int) *sequence.Chart {
 			break
 		}
 	}
-	c := sequence.New(sys, o.Steps(), walk.Walk{Story: walk.OfReplay(sys, o, nil)})
+	c := sequence.New(sys, o.Steps(), walk.OfReplay(sys, o, nil))
 	c.End = "this is where the walk ends"
 	return c
 }

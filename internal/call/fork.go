@@ -68,7 +68,7 @@ func (c *Caller) Fork() *Caller {
 	ids := c.ids.Fork()
 	f := &Caller{Prober: c.Prober, sys: c.sys, nodes: c.nodes, limit: c.limit, bound: c.bound, orders: c.orders}
 	f.values = newValues(Codecs{Body: c.body, States: c.states, Memory: c.memory}.With(ids), ids)
-	f.signals, f.ignoresPaths = c.signals, c.ignoresPaths
+	f.signals = c.signals
 	f.encoder = encoder{values: &f.values, sys: c.sys}
 	return f
 }

@@ -5,15 +5,11 @@ import "github.com/caulk-go/caulk/model"
 // An encoding names the dynamic types of its interface values with their import paths. So whatever
 // depends on its length or its hash changes if a package is moved, or becomes package main. The
 // Usage, and all that steers a search in such a way, takes the neutral form of an encoding instead.
-// That is the encoding itself, unless IgnoreImportPaths was called.
-
-// IgnoreImportPaths makes the neutral forms those of canonical.Codec.Neutral. It must precede all
-// calls of user code, and all forks.
-func (c *Caller) IgnoreImportPaths() { c.ignoresPaths = true }
+// See canonical.Codec.Neutral.
 
 // NeutralLocal returns the neutral form of a local state, which can be empty.
 func (c *values) NeutralLocal(id model.ID, local string) string {
-	if !c.ignoresPaths || local == "" {
+	if local == "" {
 		return local
 	}
 	_, state := splitLocal(local)
@@ -25,19 +21,14 @@ func (c *values) NeutralLocal(id model.ID, local string) string {
 
 // NeutralBody is NeutralLocal for the body of an envelope.
 func (c *values) NeutralBody(body string) string {
-	if !c.ignoresPaths || c.IsSignal(body) {
+	if c.IsSignal(body) {
 		return body
 	}
 	return c.body.Neutral(body)
 }
 
 // NeutralMemory is NeutralLocal for a state of the observer.
-func (c *values) NeutralMemory(memory string) string {
-	if !c.ignoresPaths {
-		return memory
-	}
-	return c.memory.Neutral(memory)
-}
+func (c *values) NeutralMemory(memory string) string { return c.memory.Neutral(memory) }
 
 // localSize returns the bytes that a local state counts in a Usage.
 func (c *values) localSize(id model.ID, local string) int { return len(c.NeutralLocal(id, local)) }

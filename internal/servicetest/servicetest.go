@@ -58,24 +58,34 @@ const (
 	Cancels  = "cancels"
 )
 
-// BoundFaults is the name of the bound for a fault that was asked for, but that a service does not have.
+// BoundFaults is the name of a bound in stored reports: a fault was asked for that a service does not have.
 const BoundFaults = "faults"
 
-// LeftOut marks a report without a violation as incomplete, if there are flags whose faults were not explored.
-func LeftOut(r *explorer.Report, flags []string) {
-	if len(flags) == 0 || r.Violation != nil {
-		return
+// Unexplored returns the flags of those faults in a stored setting that a service does not have.
+// Only the files of v0.1.0, where its fakes and processes were agents, have any. The setting can be nil.
+func Unexplored(s *trace.Setting) (flags []string) {
+	if s == nil {
+		return nil
 	}
-	r.Verdict = explorer.Incomplete
-	r.Complete = false
-	for _, flag := range flags {
-		r.Bounds = append(r.Bounds, explorer.Bound{Name: BoundFaults, Limit: flag})
-	}
-	for i, p := range r.Properties {
-		if p.Witness == nil {
-			r.Properties[i].Verdict = explorer.Incomplete
+	for _, f := range []struct {
+		flag   string
+		budget model.Budget
+		agents []model.ID
+	}{
+		{"--wipe", model.Wipes, s.Wipe},
+		{"--crash", model.Crashes, s.Crash},
+		{"--max-duplicates", model.Duplicates, nil},
+		{"--max-disconnects", model.Disconnects, nil},
+	} {
+		most, isLimited := s.Budgets[f.budget.String()]
+		if most > 0 || !isLimited && len(f.agents) > 0 {
+			flags = append(flags, f.flag)
 		}
 	}
+	if s.Network == model.Set.String() {
+		flags = append(flags, "--network set")
+	}
+	return flags
 }
 
 // FaultsText returns the parameters in words, such as "up to 1 crash and 2 timeouts".

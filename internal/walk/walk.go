@@ -19,9 +19,6 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// Walk is a story in the form that sequence.New was released with.
-type Walk struct{ Story *story.Story }
-
 // Along returns the story of a path from one of the start states. If there is only one, from can be nil. The reason is why the
 // path violates its property, if it has one. Moves that cannot be repeated are told as by Unrepeated.
 func Along(sys *model.System, from map[model.ID]string, p trace.Path, reason string) *story.Story {

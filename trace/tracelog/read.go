@@ -31,13 +31,12 @@ type Reader struct {
 	number int  // of the line that Next returned last
 	read   int  // lines
 	begun  bool // the head has been read
-	// keys is a pointer so that Reader stays comparable, as it was released.
-	keys *textfile.LineKeys[Line]
+	keys   textfile.LineKeys[Line]
 }
 
 // NewReader returns a reader for a trace from its beginning. It buffers.
 func NewReader(r io.Reader) *Reader {
-	return &Reader{in: bufio.NewReaderSize(r, 1<<16), keys: new(textfile.LineKeys[Line])}
+	return &Reader{in: bufio.NewReaderSize(r, 1<<16)}
 }
 
 // Number returns the number of the line that Next returned last, counted from 1.

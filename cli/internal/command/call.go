@@ -26,8 +26,6 @@ type Call struct {
 	Args    []string
 	Status  int // the exit status
 
-	Unexplored []string // the flags that ask for faults which the Subject does not have; ReadSystem sets them
-
 	command *Command // nil until it is known
 	values  *urfave.Context
 	err     error

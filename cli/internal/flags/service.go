@@ -34,11 +34,44 @@ func ReadService(c *command.Call, base *trace.Setting) *model.System {
 	}
 	params = config(c, trace.Setting{Params: params}, algorithm).Params
 	sys, err := algorithm.System(model.Config{Params: params})
-	lost := readFormerFaults(c, base)
-	if err == nil && lost > sys.Params[servicetest.Timeouts] {
+	if lost := lostMessages(base); err == nil && lost > sys.Params[servicetest.Timeouts] {
+		c.Warnf("the file allows lost messages: a lost call or answer is a timeout, so this means --max-timeouts %d", lost)
 		params[servicetest.Timeouts] = lost
 		sys, err = algorithm.System(model.Config{Params: params})
 	}
-	c.Check(err)
+	for _, flag := range servicetest.Unexplored(base) {
+		c.Warnf("the file has %s, which is not explored: a service has no such fault", flag)
+	}
+	if c.Check(err) {
+		refuseFlagsOfAgents(c, &sys)
+	}
 	return &sys
+}
+
+// refuseFlagsOfAgents fails for a flag that a search of a service would have to ignore. A flag can
+// repeat the setting of the service, as the commands in a report do.
+func refuseFlagsOfAgents(c *command.Call, sys *model.System) {
+	ofService := []string{"algo", "param", "faults", "max-restarts", "max-timeouts"}
+	own := trace.SettingOf(sys).Flags()
+	for _, f := range slices.Concat(System(), Faults(), []command.Flag{From()}) {
+		if !c.IsSet(f.Name) || slices.Contains(ofService, f.Name) {
+			continue
+		}
+		i := slices.Index(own, "--"+f.Name)
+		if i < 0 || own[i+1] != c.String(f.Name) {
+			c.Failf("--%s does not apply to a service: set its faults with --max-restarts K, --max-timeouts K and --param cancels=K", f.Name)
+		}
+	}
+}
+
+// lostMessages returns how many messages can be lost in a file of v0.1.0, where the fakes and the
+// processes of a service were agents.
+func lostMessages(stored *trace.Setting) int {
+	if !stored.Lossy {
+		return 0
+	}
+	if lost, isLimited := stored.Budgets[model.Drops.String()]; isLimited {
+		return lost
+	}
+	return 1
 }

@@ -177,7 +177,7 @@ func Tell(r *explorer.Report, sys *model.System) *story.Story {
 // Chart returns the sequence diagram of the path to the violation.
 func Chart(r *explorer.Report, sys *model.System) *sequence.Chart {
 	v := r.Violation
-	chart := sequence.New(sys, v.Path, walk.Walk{Story: Tell(r, sys)})
+	chart := sequence.New(sys, v.Path, Tell(r, sys))
 	chart.End = Verdict(r)
 	return chart
 }

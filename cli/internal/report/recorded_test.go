@@ -8,7 +8,6 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/internal/show/figure"
 	"github.com/caulk-go/caulk/internal/show/reported"
-	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/sequence"
 )
@@ -45,7 +44,7 @@ func FuzzRecorded(f *testing.F) {
 		r.Write(&terminal.Page{Verbose: true}, "")
 		figure.OfPath(r.Story)
 		figure.RolesOfPath(r.Story)
-		chart := sequence.New(&model.System{}, nil, walk.Walk{Story: r.Story})
+		chart := sequence.New(&model.System{}, nil, r.Story)
 		if chart.Text() == "" || chart.Mermaid() == "" || (reported.Page{Story: r.Story}).Sequence() == "" {
 			t.Error("a sequence diagram is empty")
 		}

@@ -2,7 +2,6 @@ package bfs
 
 import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/model"
@@ -94,12 +93,6 @@ func (r *reduction) pumps(path global.Path) bool {
 		}
 	}
 	return false
-}
-
-// noteEndless records that a pile can grow for ever. It does not matter if stable counts leave it out, too.
-func noteEndless(b *base) {
-	scope, _ := reduce.StableScopeOf(b.Sys.Model, needsOf(b.Checker))
-	b.Endless = scope == reduce.Nothing
 }
 
 // withoutPile returns a copy of a state without its messages to crashed agents.

@@ -110,8 +110,7 @@ func (w *walks) enter(p *position) (moves []global.Move, err error) {
 	return moves, w.poll()
 }
 
-// sortByQueue puts the moves with messages into the order of their queues. Scenarios state the results of a seed, so the order
-// from which a walk chooses must not change.
+// sortByQueue puts the moves with messages into the order of their queues.
 func (w *walks) sortByQueue(moves []global.Move) {
 	queueOf := func(m global.Move) int {
 		if m.Message < 0 {

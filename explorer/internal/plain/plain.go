@@ -37,8 +37,6 @@ type Options struct {
 	// Suspect is the violation of a similar system, or nil. The first run follows its steps.
 	Suspect *Violation
 
-	IgnoresImportPaths bool // see call.Caller.IgnoreImportPaths
-
 	Seed        uint64
 	HandlerTime time.Duration
 }
@@ -106,9 +104,6 @@ func Sample(ctx context.Context, sys *model.System, o Options) (Result, error) {
 	caller, err := call.New(sys, o.HandlerTime)
 	if err != nil {
 		return Result{}, err
-	}
-	if o.IgnoresImportPaths {
-		caller.IgnoreImportPaths()
 	}
 	s := &sampler{ctx: ctx, sys: sys, caller: caller, rng: rand.New(rand.NewPCG(o.Seed, 5)), reportsAll: o.ReportsAll}
 	s.copies = stepper.With(caller, sys, o.HandlerTime)

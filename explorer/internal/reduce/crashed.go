@@ -11,7 +11,7 @@ type marked struct {
 // IsGone reports whether all messages to an agent in a state are dead, also those that are not known yet. This is no
 // guess, so it never turns out to be wrong.
 func (d *Dead) IsGone(agent int, s uint32) bool {
-	return d.table.Agents[agent].States[s].Crashed && !d.stable && !local.SeesFaults(d.table, agent)
+	return d.table.Agents[agent].States[s].Crashed && !d.isFrozen && !local.SeesFaults(d.table, agent)
 }
 
 // markGone marks the messages to crashed agents as dead. That depends on no order, so it can happen within a level.

@@ -48,7 +48,7 @@ type Group struct {
 type tables struct {
 	Classes [][]model.ID // each has at least two agents, ascending
 
-	// IsNeutral hashes the neutral forms of values; see call.Caller.IgnoreImportPaths. The hashes
+	// IsNeutral hashes the neutral forms of values; see canonical.Codec.Neutral. The hashes
 	// choose the state that represents an orbit, and so the path. Set it before the search.
 	IsNeutral bool
 

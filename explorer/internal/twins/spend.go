@@ -24,7 +24,6 @@ func (c *check) spend(x *effort.Session, forDescent search.Work) (*effort.Answer
 	if failure != nil || err != nil {
 		return nil, cmp.Or(err, failure)
 	}
-	answer.Findings.IsEffort = true // programs can rely on that part of the report of a fixed twin, however few searches it has had
 	return answer, nil
 }
 

@@ -48,7 +48,7 @@ func TestTablesNameWhatExists(t *testing.T) {
 	}
 }
 
-func TestWasLabel(t *testing.T) {
+func TestwasLabel(t *testing.T) {
 	for _, tt := range []struct {
 		algo, today, former string
 		want                bool
@@ -64,7 +64,7 @@ func TestWasLabel(t *testing.T) {
 		{"raft", "{VoteGranted;2->1;t=1}", "{Vote;3->1;t=1}", false},
 		{"mine", "{VoteGranted;2->1;t=1}", "{Vote;2->1;t=1}", false},
 	} {
-		if got := WasLabel(&model.System{Name: tt.algo}, tt.today, tt.former); got != tt.want {
+		if got := wasLabel(&model.System{Name: tt.algo}, tt.today, tt.former); got != tt.want {
 			t.Errorf("%s: was %s formerly %s: %t", tt.algo, tt.today, tt.former, got)
 		}
 	}

@@ -156,8 +156,7 @@ func (s *Space) add(name string, least, value int, isSize bool) {
 			a.values = append(a.values, n)
 		}
 	}
-	// Check must know the budget of upgrades even if it is 1: released tests can name it with that value.
-	if len(a.values) > 0 || (name == upgradesName && a.top > 0) {
+	if len(a.values) > 0 {
 		s.axes = append(s.axes, a)
 	}
 }

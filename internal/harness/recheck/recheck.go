@@ -33,7 +33,6 @@ type Options struct {
 	Search   explorer.Options // limits and progress; Path selects the properties
 	Replayed func(moves int)  // the progress of the replay of agents; can be nil
 
-	Unexplored []string // the flags of faults that were asked for, but that a service does not have
 }
 
 // Result is the verdict on a path, with its evidence.

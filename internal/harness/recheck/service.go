@@ -50,9 +50,10 @@ func servicePath(ctx context.Context, service servicetest.Service, sys *model.Sy
 		return r, nil
 	}
 	err = r.search(ctx, service.Explore, sys, p.Property, o.Search)
-	if err == nil && r.Verdict == trace.Fixed && len(o.Unexplored) > 0 {
+	unexplored := servicetest.Unexplored(p.Setting)
+	if err == nil && r.Verdict == trace.Fixed && len(unexplored) > 0 {
 		r.Verdict = trace.Diverged
-		r.finding += ", but has not explored " + printable.Enumerate(o.Unexplored, "and")
+		r.finding += ", but has not explored " + printable.Enumerate(unexplored, "and")
 	}
 	return r, err
 }

@@ -37,7 +37,7 @@ func remedy(r *explorer.Report, reader Reader) string {
 		return growth + "; for a proof, stop it at a limit or, if it makes new names, reuse the names that are free"
 	case found.Forecast != nil:
 		return forecast(found) + ": " + proveLowered(r, reader)
-	case found.Lowered != nil: // an earlier release has stored the report
+	case found.Lowered != nil: // only a stored report lacks the forecast
 		return "to extend the proof to a larger setting, " + proveLowered(r, reader)
 	case found.HasNothingToLower:
 		return noForecast + "no smaller setting is known to tell more, so accept the proved ones or try a larger effort"
@@ -45,8 +45,6 @@ func remedy(r *explorer.Report, reader Reader) string {
 		return noForecast + "lower " + printable.Line(found.Lower)
 	case found.Lower != "":
 		return noHope + "lower " + printable.Line(found.Lower)
-	case len(r.Effort.Factors) > 0: // an earlier release has stored the report
-		return noHope + "lower " + printable.Line(r.Effort.Factors[0].Name)
 	case reader.Reader == knob.Test && len(r.Effort.Smaller) == 0:
 		return noForecast + "give the case a model.Algorithm whose sizes have IsSize, so that smaller settings are proved"
 	}

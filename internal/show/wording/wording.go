@@ -98,8 +98,8 @@ func notes(r *explorer.Report, reader knob.Reader) (lines []string) {
 }
 
 // mayHaveShorterPath reports whether a reader should be told that the path of a report need not be a
-// shortest one. A single search breadth first needs no such note: the report of an earlier release
-// lacks IsShortest although its path is a shortest one, and a detour to a loop has a note of its own.
+// shortest one. A single search breadth first needs no such note: its path is a shortest one even where
+// IsShortest is not set, or else a detour to a loop has a note of its own.
 func mayHaveShorterPath(r *explorer.Report) bool {
 	v := r.Violation
 	if v == nil || v.IsShortest || v.Moves == 0 || isService(r) {

@@ -1,6 +1,0 @@
-package mutex
-
-// Asker is the former name of Process.
-//
-// Deprecated: Use [Process].
-type Asker = Process
