@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/gotest"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
@@ -86,7 +87,7 @@ func savedConfig(c *command.Call, name string) (web.Config, error) {
 		return web.Config{}, fmt.Errorf("%s: %s", name, c.Explain(c.Err()))
 	}
 	isFault := func(s trace.Step) bool {
-		kind, _ := model.ParseMoveKind(s.Move)
+		kind, _ := engine.Named(model.MoveKinds(), s.Move)
 		return kind.Fault()
 	}
 	if limit, _ := sys.Behind(); limit > path.MaxBehind() && slices.ContainsFunc(path.Steps, isFault) {

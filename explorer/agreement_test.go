@@ -22,7 +22,7 @@ func TestEngineAgreesWithTheReference(t *testing.T) {
 		t.Run(settingName(s), func(t *testing.T) {
 			want := reference(s)
 			for _, workers := range []int{1, 3} {
-				compareCounts(t, engine(t, s, workers, want), want)
+				compareCounts(t, engineCounts(t, s, workers, want), want)
 			}
 		})
 	}
@@ -111,7 +111,7 @@ func settingName(s model.System) string {
 }
 
 // engine is what the engine finds in a search of everything.
-func engine(t *testing.T, s model.System, workers int, want counts) counts {
+func engineCounts(t *testing.T, s model.System, workers int, want counts) counts {
 	t.Helper()
 	r, err := explorer.Explore(t.Context(), s, explorer.Options{Workers: workers, KeepGoing: true, Graph: explorer.LabelGraph})
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -102,7 +103,7 @@ type kinds struct {
 func newKinds(sys global.System) *kinds {
 	k := &kinds{sys: sys, met: map[KindPair]bool{}}
 	for _, node := range sys.Model.Agents {
-		k.agents = append(k.agents, model.StateName(node))
+		k.agents = append(k.agents, engine.StateName(node.StateType()))
 	}
 	for _, m := range sys.Messages {
 		k.messages = append(k.messages, model.MessageKind(sys.Caller.Body(m.Body)))

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/show/figure"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -75,7 +76,7 @@ func (d *Diagram) markPath(names []string, path []trace.Step) {
 	taken := map[arrow]bool{}
 	d.Path = nil
 	for i, step := range path {
-		kind, known := model.ParseMoveKind(step.Move)
+		kind, known := engine.Named(model.MoveKinds(), step.Move)
 		if !known {
 			kind = model.Act
 		}

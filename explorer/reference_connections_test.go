@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -173,7 +174,7 @@ func (w *world) reconnect(s *model.System, m model.Move) {
 	if s.Network != model.TCP {
 		return
 	}
-	if m.Kind.Fate(model.TCP) == model.Leaves && !connection.IsSignal(m.Body) && w.isLate(e) {
+	if m.Kind.Fate(model.TCP) == engine.Leaves && !connection.IsSignal(m.Body) && w.isLate(e) {
 		w.setBroken(e, slices.Concat([]int{w.broken[e][0] - 1}, w.broken[e][1:])...)
 	}
 	switch {

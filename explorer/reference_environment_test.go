@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -113,7 +114,7 @@ func (w world) ticks(s *model.System) []moved {
 }
 
 // wind starts and stops the countdowns of an agent.
-func (w *world) wind(s *model.System, id model.ID, t model.Timing) {
+func (w *world) wind(s *model.System, id model.ID, t engine.Timing) {
 	for i, c := range model.Countdowns(s.Node(id)) {
 		deadlines := map[[2]int]int{}
 		maps.Copy(deadlines, w.deadlines)

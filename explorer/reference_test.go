@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -120,12 +121,12 @@ func (w world) messageMoves(s *model.System, kind model.MoveKind, to model.ID) [
 		}
 		rest := w.inFlight
 		switch kind.Fate(s.Network) {
-		case model.Leaves, model.LeavesEnds:
+		case engine.Leaves, engine.LeavesEnds:
 			rest = slices.Concat(rest[:i], rest[i+1:])
 			if s.Network == model.Set {
 				rest = slices.DeleteFunc(rest, func(n model.Message[any]) bool { return encode(distinct(s, n)) == about })
 			}
-		case model.Doubles:
+		case engine.Doubles:
 			rest = append(slices.Clone(rest), m)
 		}
 		for _, o := range w.outcomes(s, kind, to, &told, rest) {

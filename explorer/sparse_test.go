@@ -85,7 +85,7 @@ func TestSparseAgreesWithTheReference(t *testing.T) {
 			}
 			want := reference(c.sys)
 			for _, workers := range []int{1, 3} {
-				compareCounts(t, engine(t, c.sys, workers, want), want)
+				compareCounts(t, engineCounts(t, c.sys, workers, want), want)
 			}
 		})
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/agent/choice"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 )
 
@@ -63,7 +64,7 @@ func (n choosing) check(id ID) error {
 	switch {
 	case choice.PoolOf(n.Node) != nil:
 		return fmt.Errorf("agent %d has model.Choosing twice: use one Chooser for all its choices", id)
-	case n.StateType().Implements(reflect.TypeFor[Bound]()): // it remembers its steps, and would try only one alternative
+	case n.StateType().Implements(reflect.TypeFor[engine.Bound]()): // it remembers its steps, and would try only one alternative
 		return fmt.Errorf("agent %d cannot use model.Choosing, because its states are objects in memory: give it an action for each alternative", id)
 	}
 	return n.Node.check(id)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -66,17 +67,17 @@ func TestTiming(t *testing.T) {
 	both := receive(fresh.State, "start")
 	for name, c := range map[string]struct {
 		model.Result
-		want model.Timing
+		want engine.Timing
 	}{
-		"a new agent":         {fresh, model.Timing{Started: night, Stopped: nap}},
-		"a start":             {both, model.Timing{Started: nap}},
-		"a second start":      {receive(both.State, "start"), model.Timing{Started: nap}},
-		"another message":     {receive(both.State, "hello"), model.Timing{}},
-		"a stop":              {receive(both.State, "stop"), model.Timing{Stopped: nap}},
-		"a copy":              {receive(fresh.State, "copy"), model.Timing{Started: nap}},
-		"an expiry":           {expire(both.State, 0), model.Timing{Stopped: nap}},
-		"an expiry and start": {expire(both.State, 1), model.Timing{Started: night}},
-		"a restart":           {n.Resume(1, nil, 0, n.Persist(both.State)), model.Timing{Started: nap | night}},
+		"a new agent":         {fresh, engine.Timing{Started: night, Stopped: nap}},
+		"a start":             {both, engine.Timing{Started: nap}},
+		"a second start":      {receive(both.State, "start"), engine.Timing{Started: nap}},
+		"another message":     {receive(both.State, "hello"), engine.Timing{}},
+		"a stop":              {receive(both.State, "stop"), engine.Timing{Stopped: nap}},
+		"a copy":              {receive(fresh.State, "copy"), engine.Timing{Started: nap}},
+		"an expiry":           {expire(both.State, 0), engine.Timing{Stopped: nap}},
+		"an expiry and start": {expire(both.State, 1), engine.Timing{Started: night}},
+		"a restart":           {n.Resume(1, nil, 0, n.Persist(both.State)), engine.Timing{Started: nap | night}},
 	} {
 		if c.Timing != c.want {
 			t.Errorf("%s: the timing is %+v, want %+v", name, c.Timing, c.want)
@@ -88,7 +89,7 @@ func TestTiming(t *testing.T) {
 	if _, enabled := n.Actions()[0].Do(fresh.State); enabled {
 		t.Error("a stopped countdown can expire")
 	}
-	if got, want := fresh.Timing.Then(both.Timing), (model.Timing{Started: nap | night}); got != want {
+	if got, want := fresh.Timing.Then(both.Timing), (engine.Timing{Started: nap | night}); got != want {
 		t.Errorf("two steps have the timing %+v, want %+v", got, want)
 	}
 }

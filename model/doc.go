@@ -42,11 +42,10 @@
 //
 // # Only for caulk's engine
 //
-// The following names are exported because caulk's own packages call them. They keep working, but no model needs them:
+// The following names are exported because caulk's own packages call them. No model needs them, and a release can change them:
 //
-//	types      Bound, FairnessClass, Fate, Fault, NodeAction, Outcome, Result, Site, Timing, Versions
-//	functions  AllBudgets, Begin, Countdowns, Due, Faults, Fresh, MoveKinds, ParseBudget, ParseMoveKind,
-//	           Resumed, Start, StateName, UpgradeOf, VisibleSender
+//	types      Fault, NodeAction, Outcome, Result, Site, Versions
+//	functions  AllBudgets, Begin, Countdowns, Due, Faults, Fresh, MoveKinds, Start, VisibleSender
 //
 // The same is true of the methods of a Node and of each other method or field whose comment begins by saying so.
 package model

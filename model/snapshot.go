@@ -30,16 +30,3 @@ func (s *System) checkSnapshot() error {
 	}
 	return nil
 }
-
-// Resumed is only for caulk's engine.
-// It returns the start of an agent in a system with a Snapshot: its state there, and the
-// messages from it that are in flight.
-func Resumed(s *System, id ID) Outcome {
-	o := Outcome{Next: s.Snapshot.Locals[id-1]}
-	for _, m := range s.Snapshot.InFlight {
-		if m.From == id {
-			o.Sent = append(o.Sent, m)
-		}
-	}
-	return o
-}

@@ -73,12 +73,7 @@ type Layout struct {
 	Body func(old any) any
 }
 
-// UpgradeOf is only for caulk's engine.
-// It returns what an agent declares as an Upgrader, or the zero Upgrade. It returns an error
-// if the method would be ignored because it has a pointer receiver.
-func UpgradeOf(n Node) (Upgrade, error) { return n.upgrade() }
-
-func (n *node) upgrade() (Upgrade, error) { return upgradeOf(n.agent) }
+func (n *node) Upgrade() (Upgrade, error) { return upgradeOf(n.agent) }
 
 // upgradeOf accepts a method Upgrade with another signature, unlike checkMethods: agents that are
 // older than Upgrader can have one.

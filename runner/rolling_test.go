@@ -140,7 +140,7 @@ func (u *upgraded) reach(m moment) {
 }
 
 func (u *upgraded) Upgrade() model.Upgrade {
-	upgrade, err := model.UpgradeOf(u.mark7)
+	upgrade, err := u.mark7.Upgrade()
 	if err != nil {
 		panic(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -23,7 +24,7 @@ type Choice struct {
 	Sent []call.Envelope
 
 	// Timing is what the move does to the countdowns of its agent.
-	Timing model.Timing
+	Timing engine.Timing
 
 	// Fair reports whether the move is made eventually if it remains possible for ever.
 	Fair bool

@@ -10,6 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
@@ -112,9 +113,9 @@ func (s Setting) Apply(sys *model.System) error {
 	sys.TimersLast, sys.SlowRestarts, sys.MaxBehind = s.TimersLast, s.SlowRestarts, s.MaxBehind
 	sys.Budgets = map[model.Budget]int{}
 	for _, name := range slices.Sorted(maps.Keys(s.Budgets)) {
-		b, err := model.ParseBudget(name)
-		if err != nil {
-			return err
+		b, exists := engine.Named(model.AllBudgets(), name)
+		if !exists {
+			return fmt.Errorf("there is no budget %q: it is one of %v", name, model.AllBudgets())
 		}
 		sys.Budgets[b] = s.Budgets[name]
 	}

@@ -3,6 +3,7 @@ package trace
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
@@ -70,7 +71,7 @@ func (o *Outcome) repeatsMove(p model.Property, n int, growth call.Growth) (bool
 
 // isOutgrown reports whether a class is that of a message with a counter that grows in a loop. Such a message is not in
 // flight for ever: a later round begins without it.
-func (o *Outcome) isOutgrown(class model.FairnessClass, from int) bool {
+func (o *Outcome) isOutgrown(class engine.FairnessClass, from int) bool {
 	message, isMessage := class.Name.(call.Envelope)
 	growth, grows := o.growth(from)
 	if !isMessage || !grows {

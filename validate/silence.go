@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -101,7 +102,7 @@ func (s *silence) invent(step tracelog.Step) (made invention) {
 		s.alive = s.restarted(s.traced)
 		s.lapsed = s.alive
 		guess := fmt.Sprintf("%s, and its expiry %q cannot be repeated: %s", s.cause(), step.Action, firstLine(err))
-		return invention{Outcome: machine.Outcome{Timing: model.Timing{Stopped: math.MaxUint16}}, guess: guess}
+		return invention{Outcome: machine.Outcome{Timing: engine.Timing{Stopped: math.MaxUint16}}, guess: guess}
 	}
 	made.isWork = s.follow(step.Action, made.After)
 	if hasChosen {
@@ -114,14 +115,14 @@ func (s *silence) invent(step tracelog.Step) (made invention) {
 	}
 	s.expiries++
 	if s.expiries > limit {
-		made.Timing = model.Timing{Stopped: made.Timing.Stopped | made.Timing.Started}
+		made.Timing = engine.Timing{Stopped: made.Timing.Stopped | made.Timing.Started}
 		made.guess = cmp.Or(made.guess, fmt.Sprintf("%s, and it is silent for more than %d expiries", s.cause(), limit))
 	}
 	return made
 }
 
 // expire invents an expiry, and returns what it does to the countdowns of its node.
-func (c *propertyChecker) expire(s *silence, action string) model.Timing {
+func (c *propertyChecker) expire(s *silence, action string) engine.Timing {
 	step, move := s.expiry(action)
 	id, before, previous := step.Agent, c.view(c.alive, c.network.clock-1, nil), s.lapse
 	made := s.invent(step)

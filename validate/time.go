@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
 )
@@ -67,8 +68,8 @@ func (c *checker) passTime(r *record, o machine.Outcome) {
 }
 
 // apply starts and stops countdowns at the present time.
-func (t *timeline) apply(timing model.Timing) {
-	if timing == (model.Timing{}) {
+func (t *timeline) apply(timing engine.Timing) {
+	if timing == (engine.Timing{}) {
 		return
 	}
 	for i, expiry := range model.Countdowns(t.last.machine.Sys.Node(t.last.Agent)) {

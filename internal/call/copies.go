@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/choice"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
@@ -19,7 +20,7 @@ func GetsCopies(n model.Node) bool {
 	_, isService := n.(interface {
 		ListOutcomes(model.Site, model.Local) []model.Outcome
 	})
-	return !isService && !n.StateType().Implements(reflect.TypeFor[model.Bound]())
+	return !isService && !n.StateType().Implements(reflect.TypeFor[engine.Bound]())
 }
 
 // With returns codecs that keep the constants of ids.

@@ -67,7 +67,7 @@ func (p *Plain) Begin(start int, id model.ID) (Outcome, error) {
 	site := p.c.siteOf(id, model.Beginning.Handler())
 	begun, err := p.call(site, site.itself, func(argument func(any) any) []model.Outcome {
 		if sys.Snapshot != nil {
-			return []model.Outcome{model.Resumed(&sys, id)}
+			return []model.Outcome{Resumed(&sys, id)}
 		}
 		o := model.Fresh(&sys, id)
 		if _, starts := sys.Starts[id]; !starts {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/values/canonical"
@@ -17,7 +18,7 @@ import (
 
 // unrepeated describes a move by its step in a path.
 func unrepeated(sys *model.System, from trace.Step) story.Step {
-	kind, isKnown := model.ParseMoveKind(from.Move)
+	kind, isKnown := engine.Named(model.MoveKinds(), from.Move)
 	action := ""
 	if !isKnown {
 		kind, action = model.Act, from.Move
@@ -30,7 +31,7 @@ func unrepeated(sys *model.System, from trace.Step) story.Step {
 // stepOfKind returns the step of a move, without what depends on its message.
 func stepOfKind(sys *model.System, m model.Move) story.Step {
 	step := story.Step{Kind: m.Kind.String(), Action: m.Action, Agent: m.To, Who: participants(sys, m.From, m.To), Fault: m.Kind.Fault()}
-	step.Breaks = m.Kind.Fate(sys.Network) >= model.Ends
+	step.Breaks = m.Kind.Fate(sys.Network) >= engine.Ends
 	step.Gone = step.Breaks && m.Kind.Handler() == ""
 	return step
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/model"
 )
@@ -99,16 +100,16 @@ func (n *network) apply(kind model.MoveKind, m Sent, step *story.Step, number in
 	i := n.mostUsual(on, open)
 	f := open[i]
 	step.Sent = f.step
-	if fate == model.Ends {
+	if fate == engine.Ends {
 		return
 	}
-	if fate == model.Doubles {
+	if fate == engine.Doubles {
 		double := &flight{sending: f.sending}
 		n.add(m, double)
 		n.list(m, double).Copied = number
 		return
 	}
-	isFaultOfNetwork := kind.Fault() && fate < model.Ends
+	isFaultOfNetwork := kind.Fault() && fate < engine.Ends
 	isLost := isFaultOfNetwork || kind == model.Miss
 	if f.index < 0 || f.hasArrived {
 		n.list(m, f)
@@ -121,9 +122,9 @@ func (n *network) apply(kind model.MoveKind, m Sent, step *story.Step, number in
 		n.arrive(on, f, step, number)
 	}
 	switch {
-	case n.kind == model.Set && fate != model.Stays:
+	case n.kind == model.Set && fate != engine.Stays:
 		delete(n.open[on], m.identity())
-	case fate != model.Stays:
+	case fate != engine.Stays:
 		n.open[on][m.identity()] = slices.Delete(open, i, i+1)
 	case !isLost: // an earlier copy that has arrived can no longer be told from this one
 		n.open[on][m.identity()] = slices.DeleteFunc(open, func(other *flight) bool { return other.hasArrived && other != f })

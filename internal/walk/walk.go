@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
@@ -110,7 +111,7 @@ func addLanes(s *story.Story, sys *model.System, path []trace.Step) map[model.ID
 func SettingOf(sys *model.System) string { return trace.CommandLine(smaller.ExactFlags(sys)...) }
 
 // RoleOf returns story.Agent.Role.
-func RoleOf(n model.Node) string { return cmp.Or(n.Role(), model.StateName(n)) }
+func RoleOf(n model.Node) string { return cmp.Or(n.Role(), engine.StateName(n.StateType())) }
 
 func agentsOf(sys *model.System) (agents []story.Agent) {
 	for _, id := range sys.Population() {
@@ -183,7 +184,7 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 		}
 	}
 	messages.lose(number, func(from, to model.ID) bool {
-		return !w.hasEnds(from, to) && m.Kind.Fate(w.sys.Network).Loses(m, from, to)
+		return !w.hasEnds(from, to) && m.Kind.Fate(w.sys.Network).Loses(m.From, m.To, from, to)
 	})
 	w.end = choice.Next
 	if choice.Next.IsZero() {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/wording"
@@ -179,7 +180,7 @@ func folderWith(folder, file string) string {
 // action, Fresh or Restart.
 func (s *sourceMap) handler(step trace.Step) position {
 	kind, action := model.Act, step.Move
-	if k, ok := model.ParseMoveKind(step.Move); ok {
+	if k, ok := engine.Named(model.MoveKinds(), step.Move); ok {
 		kind, action = k, ""
 	}
 	if s.sys.Has(step.To) != nil {
@@ -193,7 +194,7 @@ func (s *sourceMap) handler(step trace.Step) position {
 // the system.
 func (s *sourceMap) lastHandler(path []trace.Step) position {
 	for _, step := range slices.Backward(path) {
-		if kind, ok := model.ParseMoveKind(step.Move); ok && kind.Fault() {
+		if kind, ok := engine.Named(model.MoveKinds(), step.Move); ok && kind.Fault() {
 			continue
 		}
 		if at := s.handler(step); at.line > 0 {

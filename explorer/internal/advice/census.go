@@ -11,6 +11,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
@@ -142,7 +143,7 @@ func (c *Census) chooseLocals() [][]uint32 {
 
 // split adds the next agent, with some of its local states.
 func (c *Census) split(agent int, states []uint32) {
-	id, name := model.ID(agent+1), model.StateName(c.sys.Model.Agents[agent])
+	id, name := model.ID(agent+1), engine.StateName(c.sys.Model.Agents[agent].StateType())
 	i := slices.IndexFunc(c.types, func(t stateType) bool { return t.name == name })
 	if i < 0 {
 		i = len(c.types)
@@ -155,7 +156,7 @@ func (c *Census) split(agent int, states []uint32) {
 		bytes := c.sys.Agents[agent].States[state].Bytes
 		local := c.sys.Caller.Local(id, bytes)
 		s := splitState{}
-		if _, bound := local.State.(model.Bound); bound {
+		if _, bound := local.State.(engine.Bound); bound {
 			for _, f := range canonical.Brief(c.sys.Caller.Present(id, bytes)) {
 				s[f.Name] = hashOf(f.Text)
 			}

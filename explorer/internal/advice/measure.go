@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/agent/version"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
@@ -149,7 +150,7 @@ func (g *gauge) readCopies(f *global.State) {
 // measureLocal calls f for each quantity in a state of an agent.
 func measureLocal(sys global.System, a int, state uint32, f func(name string, n int, isCounter bool)) {
 	value := version.Own(sys.Value(a, state))
-	if _, bound := value.(model.Bound); !bound {
+	if _, bound := value.(engine.Bound); !bound {
 		measure(reflect.ValueOf(value), "the state", f)
 		return
 	}

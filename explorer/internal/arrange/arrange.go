@@ -20,6 +20,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -83,7 +84,7 @@ func Order(s global.System, p global.Path, barriers ...int) []int {
 			noticed = 1 << i
 		}
 		needs |= broken
-		if s.Model.Network == model.TCP && m.Fate >= model.Breaks || global.EnvironmentOf(s).IsBarrier(m) { // what it does depends on all moves
+		if s.Model.Network == model.TCP && m.Fate >= engine.Breaks || global.EnvironmentOf(s).IsBarrier(m) { // what it does depends on all moves
 			needs, broken = 1<<i-1, 1<<i
 		}
 		maps.DeleteFunc(sent, func(message int, _ []int) bool {
@@ -101,7 +102,7 @@ func Order(s global.System, p global.Path, barriers ...int) []int {
 		if m.Fault {
 			a.faults |= 1 << i
 		}
-		if m.Fate == model.Doubles {
+		if m.Fate == engine.Doubles {
 			sent[m.Message] = append(sent[m.Message], i)
 		}
 		forgetLost(s, sent, after)

@@ -4,6 +4,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -79,7 +80,7 @@ func (r *reduction) pumps(path global.Path) bool {
 	piles := map[string]int{} // by the rest of a state, when it was first seen
 	at := path.Start
 	for _, m := range path.Moves {
-		if r.sys.Model.Network == model.TCP && m.Fate >= model.Breaks { // it can lose a pile in each round
+		if r.sys.Model.Network == model.TCP && m.Fate >= engine.Breaks { // it can lose a pile in each round
 			clear(piles)
 		}
 		at = r.sys.After(at, m)

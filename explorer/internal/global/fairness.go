@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/agent/tcp"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
@@ -22,7 +23,7 @@ type Fairness struct {
 	own      []map[string]int32 // by agent and own action
 	recovery []int32            // by agent
 	tick     int32
-	numbers  map[model.FairnessClass]int32
+	numbers  map[engine.FairnessClass]int32
 	sets     map[string]int32 // by the bytes of their classes
 }
 
@@ -31,7 +32,7 @@ type Fairness struct {
 // networks, each action that is Fair, each notice, the recovery of each agent, and the tick.
 func NewFairness(s System) (*Fairness, error) {
 	return call.Within(s.Caller, func(w *call.Watch) (*Fairness, error) {
-		f := &Fairness{Sets: [][]int32{nil}, numbers: map[model.FairnessClass]int32{}, sets: map[string]int32{"": 0}}
+		f := &Fairness{Sets: [][]int32{nil}, numbers: map[engine.FairnessClass]int32{}, sets: map[string]int32{"": 0}}
 		if err := f.addMessages(s, w); err != nil {
 			return nil, err
 		}
@@ -118,7 +119,7 @@ func (s System) actionsOf(agent int) []model.NodeAction {
 
 // classes returns the set of the classes of a move.
 func (f *Fairness) classes(s System, w *call.Watch, m Move, byDefault any) (set int32, err error) {
-	var classes []model.FairnessClass
+	var classes []engine.FairnessClass
 	var move model.Move
 	if len(s.Model.Fairness) > 0 {
 		move = s.ModelMove(m)

@@ -3,6 +3,7 @@ package global
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -63,7 +64,7 @@ func (s System) Leaves(f State, m Move, scratch *State) bool {
 		return true
 	case m.Fate.Takes() && len(m.Sent) == 0:
 		return true
-	case m.Fate == model.Stays && s.Model.Network == model.Set && s.Env == nil && !s.Observer.Sees(m.Agent):
+	case m.Fate == engine.Stays && s.Model.Network == model.Set && s.Env == nil && !s.Observer.Sees(m.Agent):
 		// This is most moves on a set: an old request is answered again.
 		return slices.ContainsFunc(m.Sent, func(sent uint32) bool { return f.Net.Count(sent) == 0 })
 	}

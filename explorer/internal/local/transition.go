@@ -4,6 +4,7 @@ import (
 	"hash/maphash"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -22,14 +23,14 @@ type Effect struct {
 	Sent   []uint32 // in order; can contain a message several times
 	Kind   model.MoveKind
 	Spends uint16 // a bit mask of the budgets that it reduces by one
-	Fate   model.Fate
+	Fate   engine.Fate
 	Fault  bool
 	Fails  bool // the user code fails: this is an error if the budgets permit the move
 
 	// These are zero without an Environment.
-	Needs  Needs        `json:",omitzero"` // the conditions of the move
-	Timing model.Timing `json:",omitzero"`
-	Cut    uint32       `json:",omitzero"` // of a partition or its healing: the index of the cut, plus 1
+	Needs  Needs         `json:",omitzero"` // the conditions of the move
+	Timing engine.Timing `json:",omitzero"`
+	Cut    uint32        `json:",omitzero"` // of a partition or its healing: the index of the cut, plus 1
 
 	Choice string `json:",omitzero"` // see model.Move
 }

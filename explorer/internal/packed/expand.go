@@ -4,6 +4,7 @@ import (
 	"math/bits"
 
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -172,7 +173,7 @@ func (x *Expander[K]) make(k, sleep *K, e *effect[K], agent *agent[K]) (ok bool)
 		if e.silent && !observed {
 			return true
 		}
-		if e.tr.Fate >= model.Breaks {
+		if e.tr.Fate >= engine.Breaks {
 			next = stateset.AndNot(&next, &agent.toSelf)
 		}
 	}

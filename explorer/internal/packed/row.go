@@ -5,7 +5,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
-	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 )
 
 // row contains the moves of one agent in one state, as masks for keys. A move with a message is
@@ -155,13 +155,13 @@ func (b *rowBuilder[K]) addLive(bit int, e effect[K], sleeps bool) {
 // changesNothing reports whether a move can be skipped.
 func (b *rowBuilder[K]) changesNothing(tr *local.Transition) bool {
 	return tr.Number == local.Unseen && (b.r.isSilent(tr, b.state) ||
-		tr.Next == b.state && len(tr.Sent) == 0 && tr.Fate == model.Stays && !tr.Fails && tr.Spends == 0)
+		tr.Next == b.state && len(tr.Sent) == 0 && tr.Fate == engine.Stays && !tr.Fails && tr.Spends == 0)
 }
 
 // effect computes the effect of a move with a message, or of an own move if message is -1.
 func (b *rowBuilder[K]) effect(message int, tr *local.Transition) effect[K] {
 	e := effect[K]{message: int32(message), tr: tr, fault: tr.Fault, silent: b.r.isSilent(tr, b.state)}
-	e.special = tr.Spends != 0 || tr.Number != local.Unseen || tr.Fate >= model.Breaks || tr.Fails
+	e.special = tr.Spends != 0 || tr.Number != local.Unseen || tr.Fate >= engine.Breaks || tr.Fails
 	for i := range len(e.keep) {
 		e.keep[i] = ^b.r.agents[b.agent].fieldMask[i]
 	}
@@ -174,10 +174,10 @@ func (b *rowBuilder[K]) effect(message int, tr *local.Transition) effect[K] {
 	}
 	e.copies = e.copies || stateset.Intersects(&e.sent, &b.r.Codec.Counted)
 	switch tr.Fate {
-	case model.Leaves, model.LeavesEnds:
+	case engine.Leaves, engine.LeavesEnds:
 		stateset.ClearBit(&e.keep, b.r.Codec.Bit(uint32(message)))
 		e.copies = e.copies || stateset.HasBit(&b.r.Codec.Counted, b.r.Codec.Bit(uint32(message)))
-	case model.Doubles:
+	case engine.Doubles:
 		e.copies = true
 	}
 	e.copies = e.copies && b.r.bag

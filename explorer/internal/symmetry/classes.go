@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -64,7 +65,7 @@ func mismatch(a, b model.Node) string {
 	sameDuration := func(x, y model.NodeAction) bool { return x.Ticks == y.Ticks }
 	switch {
 	case a.StateType() != b.StateType():
-		return fmt.Sprintf("their states have the types %s and %s", model.StateName(a), model.StateName(b))
+		return fmt.Sprintf("their states have the types %s and %s", engine.StateName(a.StateType()), engine.StateName(b.StateType()))
 	case !slices.EqualFunc(model.Countdowns(a), model.Countdowns(b), sameDuration):
 		return "their countdowns have different durations"
 	}

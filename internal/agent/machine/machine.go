@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/choice"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
@@ -103,7 +104,7 @@ type Outcome struct {
 	After  []byte          // the next state
 	Sent   []tracelog.Sent // with labels
 	Halted bool            // the agent is halted in the next state
-	Timing model.Timing
+	Timing engine.Timing
 	Chosen Chosen
 }
 

@@ -164,7 +164,7 @@ func withCure(err error) error {
 
 // upgradeOf returns what an agent declares. It finds mistakes before any data needs a migration.
 func upgradeOf(sys *model.System, id model.ID) (model.Upgrade, error) {
-	u, err := guard(id, "Upgrade", func() (model.Upgrade, error) { return model.UpgradeOf(sys.Node(id)) })
+	u, err := guard(id, "Upgrade", func() (model.Upgrade, error) { return sys.Node(id).Upgrade() })
 	if err != nil {
 		return u, err
 	}

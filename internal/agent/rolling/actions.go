@@ -3,11 +3,12 @@ package rolling
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/agent/version"
 	"github.com/caulk-go/caulk/model"
 )
 
-// mostCountdowns is the number of bits in a model.Timing.
+// mostCountdowns is the number of bits in a engine.Timing.
 const mostCountdowns = 16
 
 // joinActions gives the node the actions of both versions. Two actions become one if they differ
@@ -86,8 +87,8 @@ func indexOf(actions []model.NodeAction, name string) int {
 }
 
 // timing returns what a step of this version does to the countdowns of the node.
-func (s *side) timing(t model.Timing) model.Timing {
-	return model.Timing{Started: s.renumbered(t.Started), Stopped: s.renumbered(t.Stopped) | s.others}
+func (s *side) timing(t engine.Timing) engine.Timing {
+	return engine.Timing{Started: s.renumbered(t.Started), Stopped: s.renumbered(t.Stopped) | s.others}
 }
 
 // renumbered returns a set of this version's countdowns as one of the node's.

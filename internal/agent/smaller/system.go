@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -93,7 +94,7 @@ func (s *Space) System(setting Setting) (model.System, error) {
 		budget, isBudget := strings.CutPrefix(name, budgetPrefix)
 		switch {
 		case isBudget:
-			b, _ := model.ParseBudget(budget)
+			b, _ := engine.Named(model.AllBudgets(), budget)
 			budgets[b] = n
 		case name != starts && s.algorithm == nil: // the setting is that of another twin
 			return sys, fmt.Errorf("%q cannot be lowered without the algorithm", name)
@@ -260,7 +261,8 @@ func (s *Space) Flags(setting Setting) (flags []string) {
 	sys, _ := s.System(setting) // the caller has searched it
 	for _, a := range s.axes {
 		n, isLowered := setting[a.name]
-		if b, err := model.ParseBudget(strings.TrimPrefix(a.name, budgetPrefix)); err == nil && strings.HasPrefix(a.name, budgetPrefix) {
+		if budget, isBudget := strings.CutPrefix(a.name, budgetPrefix); isBudget {
+			b, _ := engine.Named(model.AllBudgets(), budget)
 			n = sys.Budgets[b] // the algorithm can have lowered it further
 		}
 		switch {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/connection"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -53,13 +54,13 @@ func ChangeOf(m Move, agent, peer model.ID) Change {
 		return Change{leaves: isToEnd}
 	case m.Kind == model.Reconnect:
 		return Change{leaves: isToEnd && m.Signal != connection.Drain, drains: isToEnd && m.Signal != connection.Leave}
-	case fate == model.BreaksAll, m.Kind == model.Recover:
+	case fate == engine.BreaksAll, m.Kind == model.Recover:
 		isOwn := m.To == agent
 		breaks := isOwn || m.To == peer
-		return Change{breaks: breaks, isForced: breaks && fate == model.BreaksAll, isFirst: isOwn, isNew: isOwn}
-	case fate == model.Breaks, m.Kind == model.Drop:
+		return Change{breaks: breaks, isForced: breaks && fate == engine.BreaksAll, isFirst: isOwn, isNew: isOwn}
+	case fate == engine.Breaks, m.Kind == model.Drop:
 		breaks := isToEnd || m.From == agent && m.To == peer
-		return Change{breaks: breaks, isForced: breaks && fate == model.Breaks, isFirst: isToEnd}
+		return Change{breaks: breaks, isForced: breaks && fate == engine.Breaks, isFirst: isToEnd}
 	}
 	return Change{}
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/model"
@@ -80,7 +81,7 @@ func RolesOfPath(s *story.Story) Figure {
 			continue
 		}
 		step := s.Step(n)
-		kind, isKnown := model.ParseMoveKind(step.Kind)
+		kind, isKnown := engine.Named(model.MoveKinds(), step.Kind)
 		if !isKnown || kind.Handler() == "" || step.Panics || step.Agent == 0 {
 			continue
 		}

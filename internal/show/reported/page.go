@@ -1,6 +1,7 @@
 package reported
 
 import (
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/chart"
@@ -72,7 +73,7 @@ func (p Page) handlers() (all []*source.Function, ofStep []int) {
 	for i, step := range p.Story.Steps {
 		c := call{step.Agent, step.Kind, step.Action}
 		if _, isKnown := known[c]; !isKnown {
-			kind, _ := model.ParseMoveKind(step.Kind)
+			kind, _ := engine.Named(model.MoveKinds(), step.Kind)
 			known[c] = len(all)
 			all = append(all, source.HandlerOf(p.System, model.Move{Kind: kind, To: step.Agent, Action: step.Action}))
 		}

@@ -8,6 +8,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
@@ -36,7 +37,7 @@ type Agent struct {
 
 // Step is a move and its effects, in the same words wherever a path is shown.
 type Step struct {
-	Kind   string   `json:"kind,omitempty"`   // of the move: "deliver"; see model.ParseMoveKind
+	Kind   string   `json:"kind,omitempty"`   // of the move: "deliver"; see model.MoveKind.String
 	Action string   `json:"action,omitempty"` // the name of an action, or of a cut
 	Agent  model.ID `json:"agent,omitempty"`  // the agent that moves, or is affected by a fault
 	Who    string   `json:"who,omitempty"`    // "client 2 → server": sender and receiver, or the agent
@@ -94,7 +95,7 @@ func (s Step) IsUnusual() bool { return s.Fault || s.Repeats > 0 || s.Overtaken 
 
 // IsGlobal reports whether the step belongs to no agent, like a cut or a tick.
 func (l Step) IsGlobal() bool {
-	kind, isKnown := model.ParseMoveKind(l.Kind)
+	kind, isKnown := engine.Named(model.MoveKinds(), l.Kind)
 	return isKnown && kind.Global()
 }
 

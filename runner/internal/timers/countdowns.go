@@ -3,6 +3,7 @@ package timers
 import (
 	"time"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -53,7 +54,7 @@ func (c *Countdowns) Advance() (action string, isDue bool) {
 }
 
 // Apply starts and stops countdowns for the current step.
-func (c *Countdowns) Apply(t model.Timing) {
+func (c *Countdowns) Apply(t engine.Timing) {
 	for i, a := range c.expiries {
 		switch {
 		case t.Started>>i&1 != 0:

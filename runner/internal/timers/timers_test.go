@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -81,11 +82,11 @@ func TestARepeatedStepWaitsUntilARequest(t *testing.T) {
 func TestAPauseSkipsNoExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := NewCountdowns(model.Of(sleeper{}), time.Second)
-		c.Apply(model.Timing{Started: 1})
+		c.Apply(engine.Timing{Started: 1})
 		Sleep(t.Context(), 10*time.Second, nil)
 		expiries := 0
 		for _, isDue := c.Advance(); isDue; _, isDue = c.Advance() {
-			c.Apply(model.Timing{Started: 1})
+			c.Apply(engine.Timing{Started: 1})
 			expiries++
 		}
 		if _, due, _ := c.Next(); expiries != 3 || time.Until(due) != 2*time.Second {

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 )
@@ -152,14 +153,14 @@ func (w *walker) apply(o *model.Outcome, index int) {
 	w.locals[id-1] = o.Next
 	if fate.Takes() || kind == model.Notice || kind == model.Deliver && w.rng.Float64() >= repeatOdds {
 		w.network = slices.Delete(w.network, index, index+1)
-	} else if fate == model.Doubles {
+	} else if fate == engine.Doubles {
 		w.network = append(w.network, w.network[index])
 	}
-	w.network = slices.DeleteFunc(w.network, func(m message) bool { return fate.Loses(o.Move, m.From, m.To) || w.Crashed(m.To) })
+	w.network = slices.DeleteFunc(w.network, func(m message) bool { return fate.Loses(o.Move.From, o.Move.To, m.From, m.To) || w.Crashed(m.To) })
 	for _, peer := range w.ids {
 		for _, m := range []message{{From: id, To: peer, Body: w.notice}, {From: peer, To: id, Body: w.notice}} {
-			isOldProcess := m.To == peer || fate == model.Breaks
-			if w.notice != nil && peer != id && isOldProcess && fate.Loses(o.Move, id, peer) && model.Notice.Concerns(w.sys, m.To) {
+			isOldProcess := m.To == peer || fate == engine.Breaks
+			if w.notice != nil && peer != id && isOldProcess && fate.Loses(o.Move.From, o.Move.To, id, peer) && model.Notice.Concerns(w.sys, m.To) {
 				w.network = append(w.network, m)
 			}
 		}
