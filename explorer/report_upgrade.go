@@ -55,6 +55,31 @@ func (s storedReport) upgraded() Report {
 	return r
 }
 
+// UnmarshalJSONFrom reads the comparison of any release, as [Report.UnmarshalJSONFrom] reads a report.
+func (c *Comparison) UnmarshalJSONFrom(d *jsontext.Decoder) error {
+	type fields Comparison // without this method
+	type side struct {
+		Side
+		AwryPairs int `json:"awry_pairs"`
+	}
+	stored := struct {
+		*fields
+		Older     side         `json:"older"`
+		Newer     side         `json:"newer"`
+		NewlyAwry []PairChange `json:"newly_awry"`
+		StillAwry []PairChange `json:"still_awry"`
+	}{fields: (*fields)(c)}
+	if err := json.UnmarshalDecode(d, &stored); err != nil {
+		return err
+	}
+	c.Older, c.Newer = stored.Older.Side, stored.Newer.Side
+	if c.NewlyUnhandled == nil { // v0.0.1 has only the former keys
+		c.NewlyUnhandled, c.StillUnhandled = stored.NewlyAwry, stored.StillAwry
+		c.Older.UnhandledPairs, c.Newer.UnhandledPairs = stored.Older.AwryPairs, stored.Newer.AwryPairs
+	}
+	return nil
+}
+
 // upgraded returns the caveats of today that say the same as a stored one.
 func (c Caveat) upgraded() []Caveat {
 	switch {

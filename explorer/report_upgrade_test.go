@@ -40,6 +40,21 @@ func TestAStoredReportIsUpgraded(t *testing.T) {
 	}
 }
 
+func TestAStoredComparisonIsUpgraded(t *testing.T) {
+	const stored = `{"older": {"states": 4, "awry_pairs": 1}, "newer": {"awry_pairs": 2}, "broke": true, "newly_awry": [{"met": true}], "still_awry": [{}]}`
+	var got explorer.Comparison
+	if err := json.Unmarshal([]byte(stored), &got); err != nil {
+		t.Fatal(err)
+	}
+	want := explorer.Comparison{
+		Older: explorer.Side{States: 4, UnhandledPairs: 1}, Newer: explorer.Side{UnhandledPairs: 2}, Broke: true,
+		NewlyUnhandled: []explorer.PairChange{{Met: true}}, StillUnhandled: []explorer.PairChange{{}},
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
 func TestReadingChangesNoReportOfToday(t *testing.T) {
 	r := explore(t, made(t, "mark1", model.Config{}), explorer.Options{})
 	if len(r.Caveats) == 0 || len(*r.Unhandled) == 0 {
