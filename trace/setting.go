@@ -115,7 +115,7 @@ func (s Setting) Apply(sys *model.System) error {
 	for _, name := range slices.Sorted(maps.Keys(s.Budgets)) {
 		b, exists := engine.Named(model.AllBudgets(), name)
 		if !exists {
-			return fmt.Errorf("there is no budget %q: it is one of %v", name, model.AllBudgets())
+			return unknownBudget(name)
 		}
 		sys.Budgets[b] = s.Budgets[name]
 	}
@@ -165,6 +165,14 @@ func (s Setting) Flags() []string {
 	}
 	add(s.From != "", "--from", s.From)
 	return flags
+}
+
+func unknownBudget(name string) error {
+	var known []string
+	for _, b := range model.AllBudgets() {
+		known = append(known, b.String())
+	}
+	return fmt.Errorf("there is no budget %q: it is one of %s", name, strings.Join(known, ", "))
 }
 
 // Allowed describes the faults that the setting allows, how often, and for which agents unless that

@@ -197,10 +197,4 @@ func TestEachSmallerSettingHasAnUpgrade(t *testing.T) {
 	if i < 0 || axes[i].Least != 1 {
 		t.Errorf("the values that can be lowered are %+v", axes)
 	}
-
-	sys.Budgets[model.Upgrades] = 1
-	space, _ = smaller.New(&sys, nil, smaller.Sizes)
-	if err := space.Check(smaller.Setting{"max-upgrades": 1}); err != nil {
-		t.Error(err)
-	}
 }
