@@ -138,7 +138,6 @@ nav:
       - docs/reference/browser.md
       - docs/glossary.md
       - docs/upgrading.md
-      - docs/reference/older-releases.md
       - docs/figures.md
       - docs/findings.md
       - CHANGELOG.md
