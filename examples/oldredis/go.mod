@@ -14,6 +14,7 @@ require (
 	github.com/cespare/xxhash/v2 v2.2.0 // indirect
 	github.com/dgryski/go-rendezvous v0.0.0-20200823014737-9f7001d12a5f // indirect
 	github.com/yuin/gopher-lua v1.1.2 // indirect
+	golang.org/x/text v0.45.0 // indirect
 )
 
 // For work inside of caulk's repository: your own module needs no such lines.

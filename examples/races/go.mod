@@ -8,6 +8,8 @@ require (
 	puddle.example/fixed v1.1.0
 )
 
+require golang.org/x/text v0.45.0 // indirect
+
 // A second name lets one test import two releases of the pool.
 replace puddle.example/fixed => github.com/jackc/puddle v1.1.0
 

@@ -14,6 +14,7 @@ require (
 	github.com/mr-tron/base58 v1.2.0 // indirect
 	golang.org/x/crypto v0.61.0 // indirect
 	golang.org/x/exp v0.0.0-20241215155358-4a5509556b9e // indirect
+	golang.org/x/text v0.45.0 // indirect
 	gonum.org/v1/gonum v0.16.0 // indirect
 )
 

@@ -14,6 +14,9 @@ import (
 	"os"
 	"strings"
 
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 )
 
@@ -141,10 +144,7 @@ func Decode(content string, kind Kind) (string, error) {
 
 func decode(stored io.Reader, name string, kind Kind) (io.Reader, error) {
 	stored = &limited{from: stored, name: name, kind: kind}
-	text, err := inUTF8(bufio.NewReader(stored))
-	if err != nil {
-		return nil, err
-	}
+	text := bufio.NewReader(transform.NewReader(stored, unicode.BOMOverride(transform.Nop)))
 	// Only the beginning decides, because a trace can end in zeros after a power failure.
 	beginning, err := text.Peek(8)
 	if err != nil && !errors.Is(err, io.EOF) {

@@ -8,5 +8,7 @@ require (
 	github.com/yuin/gopher-lua v1.1.2
 )
 
+require golang.org/x/text v0.45.0 // indirect
+
 // For work inside of caulk's repository: your own module needs no such line.
 replace github.com/caulk-go/caulk => ../..

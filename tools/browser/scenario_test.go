@@ -56,8 +56,8 @@ func readFile(t *testing.T, name string) []byte {
 func TestFromAFailingScenario(t *testing.T) {
 	b := newBrowser(t)
 	before := newModule(t)
-	if modules := regexp.MustCompile(`\S+ v\d`).FindAll(before, -1); len(modules) != 2 {
-		t.Errorf("the module needs more than caulk and emicklei/dot:\n%s", before)
+	if modules := regexp.MustCompile(`\S+ v\d`).FindAll(before, -1); len(modules) != 3 {
+		t.Errorf("the module needs more than caulk, emicklei/dot and x/text:\n%s", before)
 	}
 	out, _ := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-artifacts", "-caulk.details").CombinedOutput()
 	printed := regexp.MustCompile(`(?s)till_test.go:\d+: violated.*\n +(caulk explore .* --sequence (\S+))\n +caulk serve (\S+)\n.*The folder (\S+) has path.dot`).FindStringSubmatch(string(out))

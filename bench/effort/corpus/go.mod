@@ -10,6 +10,7 @@ require (
 require (
 	github.com/anishathalye/porcupine v1.3.1 // indirect
 	github.com/emicklei/dot v1.11.3 // indirect
+	golang.org/x/text v0.45.0 // indirect
 )
 
 replace (

@@ -12,6 +12,7 @@ require (
 	github.com/emicklei/dot v1.11.3 // indirect
 	github.com/gogo/protobuf v1.2.1 // indirect
 	github.com/golang/protobuf v1.3.2 // indirect
+	golang.org/x/text v0.45.0 // indirect
 )
 
 // For work inside of caulk's repository: your own module needs no such lines.

@@ -9,7 +9,10 @@ require (
 	google.golang.org/protobuf v1.36.12
 )
 
-require github.com/emicklei/dot v1.11.3 // indirect
+require (
+	github.com/emicklei/dot v1.11.3 // indirect
+	golang.org/x/text v0.45.0 // indirect
+)
 
 // For work inside of caulk's repository: your own module needs no such lines.
 replace (

@@ -13,4 +13,6 @@ require (
 	google.golang.org/protobuf v1.36.12
 )
 
+require golang.org/x/text v0.45.0 // indirect
+
 replace github.com/caulk-go/caulk => ../../../..
