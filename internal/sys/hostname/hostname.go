@@ -1,5 +1,6 @@
-// Package hostname checks the host names of requests to a local server. Another web site can let
-// its name resolve to this machine (DNS rebinding), but its requests then contain that name.
+// Package hostname tells which hosts are on loopback, and checks the host names of requests to a local
+// server. Another web site can let its name resolve to this machine (DNS rebinding), but its requests
+// then contain that name.
 package hostname
 
 import (
@@ -21,6 +22,13 @@ func Of(host string) string {
 func Own(host string) bool {
 	name := Of(host)
 	return net.ParseIP(name) != nil || strings.EqualFold(name, "localhost")
+}
+
+// IsLoopback reports whether a host, with or without a port, is localhost or a loopback address. It
+// resolves no name. An empty host and 0.0.0.0 are not loopback, because a server there listens on all addresses.
+func IsLoopback(host string) bool {
+	name := Of(host)
+	return net.ParseIP(name).IsLoopback() || strings.EqualFold(name, "localhost")
 }
 
 // Same reports whether two Host headers contain the same name, whatever their ports.

@@ -17,6 +17,17 @@ func TestOwn(t *testing.T) {
 	}
 }
 
+func TestIsLoopback(t *testing.T) {
+	for host, want := range map[string]bool{
+		"127.0.0.1": true, "127.1.2.3:80": true, "::1": true, "[::1]:80": true, "[::ffff:127.0.0.1]": true, "localhost": true, "LocalHost:80": true,
+		"": false, ":80": false, "0.0.0.0:80": false, "[::]:80": false, "10.0.0.1": false, "localhost.example": false, "127.0.0.1.example:80": false,
+	} {
+		if got := hostname.IsLoopback(host); got != want {
+			t.Errorf("%q: %v", host, got)
+		}
+	}
+}
+
 func TestSame(t *testing.T) {
 	for host, want := range map[string]bool{
 		"store.example": true, "Store.Example:443": true, "store.example.": true,
