@@ -50,7 +50,7 @@ If a search does not end soon, add --effort 1. caulk then divides 5 to 30 s of C
 A random search is never complete: it needs a limit, and exits with 3 if it finds no violation.
 
 The first interrupt ends the search with a report, and leaves a second for the other outputs; the second kills the process. With --checkpoint, a search can be resumed later, with other limits, workers and outputs, and gives the same report as an uninterrupted one. --max-memory and --max-time do not limit the drawing of diagrams after the search.`,
-		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), []command.Flag{flags.Effort(), flags.Aim()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds(), flags.Checkpoints(), processFlags(), diagramFlags(), ciFlags(), strictFlags(), reportFlags()),
+		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), []command.Flag{flags.Effort(), flags.Aim()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds(), flags.Checkpoints(), machineFlags(), diagramFlags(), ciFlags(), strictFlags(), reportFlags()),
 		Common: []string{"algo", "agents", "param", "network", "faults", "wipe", "property", "effort", "svg", "sequence", "html", "json", "verbose"},
 		Examples: []command.Example{
 			{Doc: "search for a violation"},
@@ -142,18 +142,18 @@ func (agentsSubject) CheckEffort(c *command.Call) {
 
 func (agentsSubject) Search(c *command.Call, sys *model.System, o explorer.Options) (*explorer.Report, error) {
 	const most = 1000
-	processes, machines := flags.Number(c, "processes", 1, most, 0), flags.Number(c, "machines", 1, most, 0)
+	machines := flags.Number(c, "machines", 1, most, 0)
 	if c.Err() != nil {
 		return nil, c.Err()
 	}
 	advice := ""
-	if c.Has("effort") && o.Effort == 0 && o.Search == explorer.BFS && !c.IsSet("resume", "processes", "machines") {
+	if c.Has("effort") && o.Effort == 0 && o.Search == explorer.BFS && !c.IsSet("resume", "machines") {
 		advice = "With --effort 1, caulk gives the best answer that it can get for a fixed amount of work."
 	}
 	meter := showProgress(c, &o, advice)
 	defer meter.Clear()
-	if processes > 0 || machines > 0 {
-		return exploreTogether(c, sys, o, processes, machines)
+	if machines > 0 {
+		return exploreTogether(c, sys, o, machines)
 	}
 	return explorer.Explore(strictContext(c), *sys, o)
 }

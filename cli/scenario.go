@@ -33,7 +33,7 @@ func isOfTest(c *command.Call) bool {
 
 // notWithEffort returns the flags that do not go with --effort.
 func notWithEffort() []string {
-	return []string{"search", "shard", "depth", "max-states", "keep-going", "checkpoint", "resume", "processes", "machines"}
+	return []string{"search", "shard", "depth", "max-states", "keep-going", "checkpoint", "resume", "machines"}
 }
 
 // useScenario makes the options of a case the defaults of a command, except those that the user's flags contradict.

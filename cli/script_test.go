@@ -19,6 +19,7 @@ import (
 	"github.com/caulk-go/caulk/cli"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/sys/checkout"
+	"github.com/caulk-go/caulk/internal/sys/natstest"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden sections of the scripts")
@@ -41,6 +42,7 @@ func TestScripts(t *testing.T) {
 		RequireExplicitExec: true,
 		Setup: func(e *testscript.Env) error {
 			e.Vars = append(e.Vars, environment...)
+			e.Values[testKey{}] = e.T()
 			return nil
 		},
 		Condition: func(name string) (bool, error) {
@@ -54,9 +56,13 @@ func TestScripts(t *testing.T) {
 			"refused": refused,
 			"mask":    mask,
 			"steps":   steps,
+			"nats":    nats,
 		},
 	})
 }
+
+// testKey is the key of the test of a script, among its values.
+type testKey struct{}
 
 // goEnvironment lets scripts build modules that use this one, which is in
 // $CAULK, with what is in the caches.
@@ -82,6 +88,15 @@ func goEnvironment(t *testing.T) []string {
 		"GOSUMDB=off",              // no network: nothing is downloaded, and caulk's go.sum has verified the cache
 		"GORACE=atexit_sleep_ms=0", // or each program takes a second to end
 	}
+}
+
+// nats: starts a NATS server on loopback, and sets $PORT to its port.
+func nats(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) > 0 {
+		ts.Fatalf("usage: nats")
+	}
+	server := natstest.Start(ts.Value(testKey{}).(testing.TB), "")
+	ts.Setenv("PORT", strings.TrimPrefix(server.Address, "127.0.0.1:"))
 }
 
 // status N COMMAND...: the command ends with exit status N; -1 if a signal

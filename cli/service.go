@@ -102,9 +102,6 @@ func (serviceSubject) Search(c *command.Call, sys *model.System, o explorer.Opti
 	if c.IsSet("machines") {
 		return nil, command.Usagef("--machines: a service can only be explored by one process")
 	}
-	if c.IsSet("processes") {
-		c.Warnf("--processes: a service is explored by one process")
-	}
 	if c.IsSet("checkpoint") {
 		c.Warnf("--checkpoint: only the setting of a service is saved, so --resume starts the search again")
 	}

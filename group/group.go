@@ -1,9 +1,8 @@
-// Package group explores a system with several processes, on one machine or on many. Each stores a
+// Package group explores a system with several processes, usually one on each machine. Each stores a
 // part of the states, so together they can explore systems that need more memory than one machine has.
 //
 // One process is the host: it calls Listen and Host.Explore. The others call Join. They exchange
-// states over NATS. Each process has an embedded server, and these servers form a cluster, unless
-// Options name an existing server.
+// states through a NATS server, which you start.
 //
 // If a process is lost, the search waits for another one, and continues from the last checkpoint.
 package group
@@ -17,16 +16,27 @@ import (
 
 // Options are the options for the connections between the processes of a search.
 type Options struct {
-	// Server is the URL of an existing NATS server or cluster. If it is empty, each process has an
-	// embedded server.
+	// Server is the URL of a NATS server, or several URLs of one cluster, separated by commas. It is required.
+	//
+	// If a URL starts with tls:// or wss://, or if CA is set, all connections use TLS. Otherwise, all URLs
+	// must name localhost or a loopback address, unless PrivateNetwork is set.
 	Server string
+
+	// CA is the name of a PEM file with the authorities that can sign the certificate of Server; "": those
+	// of the operating system.
+	CA string
+
+	// PrivateNetwork allows connections without TLS outside loopback. Whoever can read that network
+	// can then read the states, and a password or token in Server.
+	PrivateNetwork bool
 
 	// Credentials is the name of a NATS credentials file for Server; "": none.
 	Credentials string
 
-	// Secret must be the same in all processes. Processes with another one cannot join. On an existing
-	// server, it signs all messages, but does not encrypt them. Searches with the same secret on one
-	// server share the processes that join: each process works for one search at a time.
+	// Secret must be the same in all processes. Processes with another one cannot join. It is never sent: it
+	// signs all messages, but does not encrypt them. Whoever reads a message can test guesses, so use NewSecret.
+	// Searches with the same secret on one server share the processes that join: each process works for
+	// one search at a time.
 	Secret string
 
 	// Log, unless it is nil, is called with messages for the user, such as the loss of a process. It can be called from several
@@ -49,7 +59,6 @@ func NewSecret() string { return rand.Text() }
 // process of any other, so the subjects and the fields ID, Program, Leaves and Refused must stay.
 type hello struct {
 	ID      string `json:"id"`
-	Process int    `json:"process"` // its process ID
 	Program string `json:"program"` // see programDigest
 	Host    string `json:"host"`    // the host that has reserved the process; "": none
 	Leaves  bool   `json:"leaves"`
@@ -61,7 +70,6 @@ type order struct {
 	Host string `json:"host"` // the ID of the sender
 
 	Reserves bool `json:"reserves"` // the host wants the process for its next attempt
-	IsParent bool `json:"parent"`   // with Reserves: the host starts its processes itself
 
 	Members []string         `json:"members"` // start a search with these members
 	Epoch   uint32           `json:"epoch"`

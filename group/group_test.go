@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -28,42 +29,52 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/group"
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/sys/natstest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
 
 const (
-	addressVariable = "CAULK_TEST_ADDRESS"
-	fateVariable    = "CAULK_TEST_FATE" // how the process fails, and after which time
-	secret          = "secret"
+	serverVariable = "CAULK_TEST_SERVER"
+	fateVariable   = "CAULK_TEST_FATE" // how the process fails, and how long after the start of its search
+	secret         = "secret"
 )
 
 // TestMain joins a search if a test has started this process for that.
 func TestMain(m *testing.M) {
-	address := os.Getenv(addressVariable)
-	if address == "" {
+	server := os.Getenv(serverVariable)
+	if server == "" {
 		os.Exit(m.Run())
 	}
-	if kind, delay, ok := strings.Cut(os.Getenv(fateVariable), " "); ok {
-		after, err := time.ParseDuration(delay)
-		if err != nil {
-			panic(err)
-		}
-		time.AfterFunc(after, func() {
-			if kind == "exit" {
-				os.Exit(9)
-			}
-			self, err := os.FindProcess(os.Getpid())
-			if err != nil {
-				panic(err)
-			}
-			_ = self.Signal(sigstop)
-		})
-	}
-	if err := group.Join(context.Background(), address, group.Options{Secret: secret}, system); err != nil {
+	err := group.Join(context.Background(), group.Options{Server: server, Secret: secret}, func(s trace.Setting) (model.System, error) {
+		scheduleFailure(os.Getenv(fateVariable))
+		return system(s)
+	})
+	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+}
+
+func scheduleFailure(fate string) {
+	kind, delay, ok := strings.Cut(fate, " ")
+	if !ok {
+		return
+	}
+	after, err := time.ParseDuration(delay)
+	if err != nil {
+		panic(err)
+	}
+	time.AfterFunc(after, func() {
+		if kind == "exit" {
+			os.Exit(9)
+		}
+		self, err := os.FindProcess(os.Getpid())
+		if err != nil {
+			panic(err)
+		}
+		_ = self.Signal(sigstop)
+	})
 }
 
 // sigstop suspends a process on Linux.
@@ -74,21 +85,40 @@ func system(s trace.Setting) (model.System, error) {
 	return s.System(&algos.All()[i])
 }
 
-// explore explores a system with several processes, of which the first that is started fails.
+// explore explores a system with several processes, of which the first that is started has a fate. It
+// replaces each process that is lost.
 func explore(t *testing.T, members int, fate string, sys model.System, o explorer.Options) (*explorer.Report, error) {
 	t.Helper()
-	h, err := group.Listen("127.0.0.1:0", members, group.Options{Secret: secret, Log: func(text string) { t.Log(text) }})
+	server := natstest.Start(t, "").Address
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, kill := context.WithCancel(t.Context())
+	defer kill()
+	var h *group.Host
+	start := func() {
+		c := exec.CommandContext(ctx, os.Args[0])
+		c.Env = append(os.Environ(), serverVariable+"="+server, fateVariable+"="+fate)
+		c.Stderr = os.Stderr
+		fate = ""
+		running.Go(func() {
+			if c.Run() != nil {
+				h.Hurry() // only TestProcessHangs takes the full time to notice a loss
+			}
+		})
+	}
+	h, err := group.Listen(members, group.Options{Server: server, Secret: secret, Log: func(text string) {
+		t.Log(text)
+		if strings.Contains(text, "the search continues") {
+			start()
+		}
+	}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer h.Close()
-	h.Start(func(address string) *exec.Cmd {
-		c := exec.Command(os.Args[0])
-		c.Env = append(os.Environ(), addressVariable+"="+address, fateVariable+"="+fate)
-		c.Stderr = os.Stderr
-		fate = ""
-		return c
-	})
+	for range members - 1 {
+		start()
+	}
 	return h.Explore(t.Context(), sys, o)
 }
 
@@ -141,11 +171,10 @@ func TestProcessEnds(t *testing.T) {
 	}
 }
 
-// Processes also find each other through an existing NATS server. Searches with different secrets do not affect
-// each other, and all processes end with the search, also one that was not needed.
-func TestExistingServer(t *testing.T) {
-	longtest.RequireOrRace(t)
-	url := group.StartServer(t)
+// Searches with different secrets on one server do not affect each other, and all processes end with
+// the search, also one that was not needed.
+func TestSearchesWithTwoSecrets(t *testing.T) {
+	url := natstest.Start(t, "").Address
 	sys := example(t)
 	want, err := explorer.Explore(t.Context(), sys, explorer.Options{})
 	if err != nil {
@@ -159,15 +188,15 @@ func TestExistingServer(t *testing.T) {
 	}
 }
 
-// exploreOver explores a system with three processes over an existing server, to which a fourth one is connected.
+// exploreOver explores a system with three processes over a server, to which a fourth one is connected.
 func exploreOver(t *testing.T, sys model.System, want *explorer.Report, o group.Options) {
-	h, err := group.Listen("", 3, o)
+	h, err := group.Listen(3, o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	joined := make(chan error, 3)
 	for range cap(joined) {
-		go func() { joined <- group.Join(t.Context(), "", o, system) }()
+		go func() { joined <- group.Join(t.Context(), o, system) }()
 	}
 	got, err := h.Explore(t.Context(), sys, explorer.Options{})
 	h.Close()
@@ -185,7 +214,7 @@ func exploreOver(t *testing.T, sys model.System, want *explorer.Report, o group.
 // If a connection breaks in the middle of an exchange, the search continues.
 func TestLostConnection(t *testing.T) {
 	longtest.Require(t)
-	server := strings.TrimPrefix(group.StartServer(t), "nats://")
+	server := natstest.Start(t, "").Address
 	proxy, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -268,7 +297,7 @@ func TestFailure(t *testing.T) {
 
 // A search that waits for other processes can be interrupted.
 func TestInterruptedWait(t *testing.T) {
-	h, err := group.Listen("127.0.0.1:0", 2, group.Options{Secret: secret, Log: func(text string) { t.Log(text) }})
+	h, err := group.Listen(2, group.Options{Server: natstest.Start(t, "").Address, Secret: secret})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -280,8 +309,8 @@ func TestInterruptedWait(t *testing.T) {
 	}
 }
 
-// Processes on one machine share its memory, and the report shows the limit that the user has set.
-func TestMemoryOfOneMachine(t *testing.T) {
+// The report shows the limit on the memory of each process.
+func TestMemoryLimit(t *testing.T) {
 	longtest.RequireOrRace(t)
 	const limit = 1_000_000
 	r, err := explore(t, 2, "", example(t), explorer.Options{MaxMemory: limit})

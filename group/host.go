@@ -6,10 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"os"
-	"os/exec"
-	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -29,9 +26,6 @@ type Host struct {
 	members int    // in all
 	epoch   uint32 // the number of the last search
 
-	start    func(address string) *exec.Cmd // starts another process on this machine; or nil
-	children []*child
-
 	mu       sync.Mutex
 	visitors []visitor // in order of arrival
 }
@@ -42,10 +36,9 @@ type visitor struct {
 	heard time.Time
 }
 
-// Listen returns the host of a search with this number of processes, at an address "HOST:PORT". The port can be 0.
-// The address is ignored if the options name a server.
-func Listen(address string, processes int, o Options) (*Host, error) {
-	l, err := connect(address, "", o.Server, &o)
+// Listen connects to the server, and returns the host of a search with this number of processes, including the host.
+func Listen(processes int, o Options) (*Host, error) {
+	l, err := connect(o)
 	if err != nil {
 		return nil, err
 	}
@@ -59,19 +52,6 @@ func Listen(address string, processes int, o Options) (*Host, error) {
 	return h, nil
 }
 
-// Start makes the host start the other processes on this machine. command returns a command that calls Join with the
-// given address, which is empty if the options name a server.
-func (h *Host) Start(command func(address string) *exec.Cmd) { h.start = command }
-
-// Port returns the port that other processes can join, or "" if the options name a server.
-func (h *Host) Port() string {
-	if h.link.server == nil {
-		return ""
-	}
-	_, port, _ := net.SplitHostPort(h.link.server.ClusterAddr().String())
-	return port
-}
-
 // Close ends all other processes, except for processes that another search with the same secret can need.
 func (h *Host) Close() {
 	// The order can be lost while the connections close, so it is repeated until all have left. Those that
@@ -80,9 +60,6 @@ func (h *Host) Close() {
 		time.Sleep(20 * time.Millisecond)
 	}
 	h.link.close()
-	for _, c := range h.children {
-		c.stop()
-	}
 }
 
 // endOthers sends the order to end. It returns false if no other process is left.
@@ -138,15 +115,6 @@ func (h *Host) Explore(ctx context.Context, sys model.System, o explorer.Options
 	if trace.SettingOf(&sys).From != "" {
 		return nil, errors.New("a search that starts from a trace can only use one process")
 	}
-	wanted := o
-	if h.start != nil { // all processes share this machine
-		if o.Workers == 0 {
-			o.Workers = max(1, runtime.GOMAXPROCS(0)/h.members)
-		}
-		if o.MaxMemory > 0 {
-			o.MaxMemory = max(1, o.MaxMemory/int64(h.members))
-		}
-	}
 	temporary := o.Checkpoint == ""
 	if temporary {
 		f, err := os.CreateTemp("", "caulk-*.checkpoint")
@@ -162,7 +130,7 @@ func (h *Host) Explore(ctx context.Context, sys model.System, o explorer.Options
 		err = nil
 	}
 	if r != nil {
-		showLimits(r, &wanted)
+		showTimeLimit(r, o.MaxTime)
 	}
 	return r, err
 }
@@ -215,26 +183,18 @@ func (h *Host) attempts(ctx context.Context, sys model.System, o explorer.Option
 }
 
 func (h *Host) logLoss(loss error, resumes bool) {
-	from, when := "the start", ""
+	from := "the start"
 	if resumes {
 		from = "the last checkpoint"
 	}
-	if h.start == nil {
-		when = ", as soon as enough machines have joined"
-	}
-	h.options.log(fmt.Sprintf("%s; the search continues from %s%s", loss, from, when))
+	h.options.log(fmt.Sprintf("%s; the search continues from %s, as soon as enough machines have joined", loss, from))
 }
 
-// showLimits makes a report show the limits that the user wanted, not those of the last attempt in one process.
-func showLimits(r *explorer.Report, o *explorer.Options) {
+// showTimeLimit makes a report show the limit that the user wanted, not what was left of it for the last attempt.
+func showTimeLimit(r *explorer.Report, limit time.Duration) {
 	for i := range r.Bounds {
-		switch b := &r.Bounds[i]; b.Name {
-		case explorer.BoundMemory:
-			if o.MaxMemory > 0 { // otherwise, the limit is that of the machine
-				b.Limit = o.MaxMemory
-			}
-		case explorer.BoundTime:
-			b.Limit = o.MaxTime.Seconds()
+		if r.Bounds[i].Name == explorer.BoundTime {
+			r.Bounds[i].Limit = limit.Seconds()
 		}
 	}
 }
@@ -263,9 +223,6 @@ func (h *Host) explore(ctx, limited context.Context, sys model.System, o order) 
 	}
 	m := newMember(h.link, h.epoch, o.Members)
 	defer context.AfterFunc(limited, m.hurry)()
-	for _, c := range h.children {
-		defer context.AfterFunc(c.ended, func() { m.end(&lostError{"a process has ended: " + c.command.ProcessState.String()}) })()
-	}
 	var r *explorer.Report
 	err := m.begin(ctx)
 	if err == nil {
@@ -283,11 +240,8 @@ func (h *Host) assemble(ctx context.Context) ([]string, error) {
 		if err := h.link.failure(); err != nil {
 			return nil, err
 		}
-		if err := h.startChildren(began); err != nil {
-			return nil, err
-		}
 		ids := append([]string{h.link.id}, h.reserve(h.ready(began))...)
-		if len(ids) != joined+1 && h.start == nil {
+		if len(ids) != joined+1 {
 			joined = len(ids) - 1
 			h.options.log(fmt.Sprintf("%d of %d machines are ready", len(ids), h.members))
 		}
@@ -307,7 +261,7 @@ func (h *Host) assemble(ctx context.Context) ([]string, error) {
 func (h *Host) reserve(ready []visitor) (agreed []string) {
 	wanted, agreed := choose(ready, h.link.id, max(0, h.members-1))
 	for _, id := range wanted {
-		_ = h.send(id, order{Reserves: true, IsParent: h.start != nil}) // assemble repeats it
+		_ = h.send(id, order{Reserves: true}) // assemble repeats it
 	}
 	return agreed
 }

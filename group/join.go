@@ -3,8 +3,6 @@ package group
 import (
 	"context"
 	"encoding/json"
-	"net"
-	"os"
 	"slices"
 	"time"
 
@@ -13,18 +11,13 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// Join takes part in the search of the host at an address, "HOST:PORT", until it is complete. It waits for the host if
-// necessary. The address is ignored if the options name a server. system returns the system for a setting.
+// Join takes part in the search of a host with the same server and secret, until it is complete. It waits for the host if
+// necessary. system returns the system for a setting.
 // If the context is cancelled, Join returns its error, and the host waits for another process.
 //
-// If the host stops answering, Join returns an error after ten minutes, or after 15 seconds if the host has
-// started the process.
-func Join(ctx context.Context, address string, o Options, system func(trace.Setting) (model.System, error)) error {
-	listen := ":0"
-	if host, _, _ := net.SplitHostPort(address); host == "localhost" || net.ParseIP(host).IsLoopback() {
-		listen = "127.0.0.1:0"
-	}
-	l, err := connect(listen, address, o.Server, &o)
+// If the host stops answering, Join returns an error after ten minutes.
+func Join(ctx context.Context, o Options, system func(trace.Setting) (model.System, error)) error {
+	l, err := connect(o)
 	if err != nil {
 		return err
 	}
@@ -79,7 +72,7 @@ func awaitOrders(ctx context.Context, l *link, orders <-chan order, w *waiter, s
 			return err
 		}
 		if l.conn.IsConnected() { // otherwise, the client would save all hellos of an outage
-			_ = l.sendJSON("host", hello{ID: l.id, Process: os.Getpid(), Program: l.program, Host: w.reservation(time.Now())}) // it is repeated
+			_ = l.sendJSON("host", hello{ID: l.id, Program: l.program, Host: w.reservation(time.Now())}) // it is repeated
 		}
 	}
 }

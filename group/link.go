@@ -9,16 +9,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
-	"net/url"
 	"os"
 	"sync/atomic"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
-
-	"github.com/caulk-go/caulk/internal/printable"
 )
 
 // link is the connection of a process to the others. Subjects begin with a digest of the secret, so
@@ -26,7 +21,6 @@ import (
 type link struct {
 	id      string // of this process
 	conn    *nats.Conn
-	server  *server.Server // embedded; or nil
 	prefix  string
 	signer  signer
 	program string // see programDigest
@@ -35,35 +29,18 @@ type link struct {
 	failed atomic.Uint32          // the epoch of the last search that has ended with an error
 }
 
-// connect starts an embedded server, which accepts other servers at the address listen, and connects to
-// the one at the address join, if they are not empty. If url is not empty, it connects to an existing
-// server instead.
-func connect(listen, join, url string, o *Options) (*link, error) {
+func connect(o Options) (*link, error) {
 	program, err := programDigest()
 	if err != nil {
 		return nil, err
 	}
+	conn, err := dial(o)
+	if err != nil {
+		return nil, err
+	}
 	digest := sha256.Sum256([]byte("caulk" + o.Secret))
-	l := &link{id: rand.Text(), program: program, prefix: "caulk." + hex.EncodeToString(digest[:8]) + "."}
-	// The default handler prints each error. link.failure returns the errors that matter.
-	ignore := func(*nats.Conn, *nats.Subscription, error) {}
-	options := []nats.Option{nats.Name("caulk"), nats.MaxReconnects(-1), nats.ErrorHandler(ignore)}
-	if url == "" {
-		if err := l.serve(listen, join, o.Secret); err != nil {
-			l.close()
-			return nil, err
-		}
-		options = append(options, nats.InProcessServer(l.server), nats.UserInfo(user, o.Secret))
-	} else {
-		l.signer = newSigner(o.Secret)
-	}
-	if o.Credentials != "" {
-		options = append(options, nats.UserCredentials(o.Credentials))
-	}
-	if l.conn, err = nats.Connect(url, options...); err != nil {
-		l.close()
-		return nil, cannotConnect(url, err)
-	}
+	prefix := "caulk." + hex.EncodeToString(digest[:8]) + "."
+	l := &link{id: rand.Text(), conn: conn, prefix: prefix, signer: newSigner(o.Secret), program: program}
 	if err := l.subscribe(l.id, l.receive); err != nil {
 		l.close()
 		return nil, err
@@ -71,68 +48,9 @@ func connect(listen, join, url string, o *Options) (*link, error) {
 	return l, nil
 }
 
-// cannotConnect returns an error without the credentials in the URLs of the servers.
-func cannotConnect(servers string, err error) error {
-	if errors.As(err, new(*url.Error)) { // it quotes the URL
-		err = errors.New("it is not a valid URL: percent-encode special characters in a password")
-	}
-	return fmt.Errorf("cannot connect to %s: %w", printable.URLs(servers), err)
-}
-
-const user = "caulk" // of the embedded servers
-
-// serve starts the embedded server. It accepts other servers with the same secret. Clients could only
-// connect on this machine, and also need the secret.
-func (l *link) serve(listen, join, secret string) error {
-	// The server does not say why it cannot use an address.
-	free, err := net.Listen("tcp", listen)
-	if err != nil {
-		return err
-	}
-	address := free.Addr().(*net.TCPAddr)
-	if err := free.Close(); err != nil {
-		return err
-	}
-	host, port, _ := net.SplitHostPort(listen)
-	if port == "0" || port == "" { // another socket can have taken the port that was free, even one of this server
-		address.Port = server.RANDOM_PORT
-	}
-	l.server, err = server.NewServer(embedded(l.id, host, address.Port, join, secret))
-	if err != nil {
-		return err
-	}
-	l.server.Start()
-	if !l.server.ReadyForConnections(10 * time.Second) {
-		return errors.New("its NATS server does not start")
-	}
-	return nil
-}
-
-// routeRetries is how often a server tries again, once a second, to reach one that it has discovered
-// through the host. By default, NATS retries only the routes that are configured.
-const routeRetries = int(maxOutage / time.Second)
-
-// embedded returns the options of an embedded server, which listens for others at a host and port.
-func embedded(name, host string, port int, join, secret string) *server.Options {
-	o := &server.Options{
-		ServerName: name, Host: "127.0.0.1", Port: server.RANDOM_PORT, Username: user, Password: secret,
-		NoLog: true, NoSigs: true, MaxPending: 1 << 30,
-		Cluster: server.ClusterOpts{Name: "caulk", Host: host, Port: port, Username: user, Password: secret, PoolSize: -1, ConnectRetries: routeRetries},
-	}
-	if join != "" {
-		o.Routes = []*url.URL{{Scheme: "nats", User: url.UserPassword(user, secret), Host: join}}
-	}
-	return o
-}
-
 func (l *link) close() {
-	if l.conn != nil {
-		_ = l.conn.FlushTimeout(time.Second) // the others notice if it fails
-		l.conn.Close()
-	}
-	if l.server != nil {
-		l.server.Shutdown()
-	}
+	_ = l.conn.FlushTimeout(time.Second) // the others notice if it fails
+	l.conn.Close()
 }
 
 func (l *link) subscribe(subject string, f func(data []byte)) error {
@@ -163,7 +81,7 @@ func (l *link) failure() error {
 }
 
 // maxData returns the number of bytes that send accepts. It can change with each new connection.
-func (l *link) maxData() int { return int(l.conn.MaxPayload()) - l.signer.size() }
+func (l *link) maxData() int { return int(l.conn.MaxPayload()) - signatureSize }
 
 func (l *link) send(subject string, data []byte) error {
 	return l.conn.Publish(l.prefix+subject, l.signer.sign(subject, data))

@@ -3,39 +3,14 @@ package group
 import (
 	"errors"
 	"testing"
-	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
-
-	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/sys/natstest"
 )
-
-// StartServer starts a NATS server for a test, and returns its URL.
-func StartServer(t *testing.T) (url string) {
-	t.Helper()
-	return startServer(t, &server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoLog: true, NoSigs: true}, nil).ClientURL()
-}
-
-func startServer(t *testing.T, o *server.Options, log server.Logger) *server.Server {
-	t.Helper()
-	s, err := server.NewServer(o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.SetLogger(log, false, false)
-	s.Start()
-	t.Cleanup(s.Shutdown)
-	if !s.ReadyForConnections(10 * time.Second) {
-		t.Fatal("the server does not start")
-	}
-	return s
-}
 
 // NATS can lose messages while a connection breaks. No exchange waits for them for ever: a lost
 // acknowledgement does not matter, and lost data ends the search.
 func TestLostMessages(t *testing.T) {
-	longtest.RequireOrRace(t)
-	url := StartServer(t)
+	url := natstest.Start(t, "").Address
 	for _, c := range []struct {
 		name string
 		lose func(p *peer)
@@ -49,7 +24,7 @@ func TestLostMessages(t *testing.T) {
 			var links []*link
 			var ids []string
 			for range 2 {
-				l, err := connect("", "", url, &Options{Secret: c.name})
+				l, err := connect(Options{Server: url, Secret: c.name})
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -2,26 +2,18 @@ package group
 
 import (
 	"errors"
-	"os/exec"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 
-	"github.com/nats-io/nats-server/v2/server"
-
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/sys/natstest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
-
-// serverWith starts a server, and returns its address.
-func serverWith(t *testing.T, o *server.Options) string {
-	o.Host, o.Port, o.NoSigs = "127.0.0.1", server.RANDOM_PORT, true
-	return startServer(t, o, nil).Addr().String()
-}
 
 func systemOf(s trace.Setting) (model.System, error) {
 	all := algos.All()
@@ -30,7 +22,7 @@ func systemOf(s trace.Setting) (model.System, error) {
 
 func listen(t *testing.T, processes int, o Options) *Host {
 	t.Helper()
-	h, err := Listen("", processes, o)
+	h, err := Listen(processes, o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +34,7 @@ func listen(t *testing.T, processes int, o Options) *Host {
 func startJoins(t *testing.T, count int, o Options, system func(trace.Setting) (model.System, error)) <-chan error {
 	results := make(chan error, count)
 	for range count {
-		go func() { results <- Join(t.Context(), "", o, system) }()
+		go func() { results <- Join(t.Context(), o, system) }()
 	}
 	return results
 }
@@ -61,16 +53,15 @@ func prove(t *testing.T, h *Host) error {
 }
 
 func TestSmallMaxPayload(t *testing.T) {
-	longtest.RequireOrRace(t)
 	fails := func(trace.Setting) (model.System, error) {
 		return model.System{}, errors.New("a long error" + strings.Repeat(".", 5000))
 	}
 	for _, c := range []struct {
-		maxPayload int32
+		maxPayload int
 		system     func(trace.Setting) (model.System, error)
 		want       string
 	}{{2048, systemOf, ""}, {2048, fails, "a long error"}, {600, systemOf, "raise max_payload"}} {
-		o := Options{Secret: "sesame", Server: serverWith(t, &server.Options{MaxPayload: c.maxPayload})}
+		o := Options{Secret: "sesame", Server: natstest.Start(t, fmt.Sprint("max_payload: ", c.maxPayload)).Address}
 		h := listen(t, 2, o)
 		startJoins(t, 1, o, c.system)
 		err := prove(t, h)
@@ -82,8 +73,7 @@ func TestSmallMaxPayload(t *testing.T) {
 
 // Two searches with one secret divide the processes, and the end of one search leaves the other its share.
 func TestSearchesShareASecret(t *testing.T) {
-	longtest.RequireOrRace(t)
-	o := Options{Secret: "sesame", Server: StartServer(t), Log: func(text string) {
+	o := Options{Secret: "sesame", Server: natstest.Start(t, "").Address, Log: func(text string) {
 		if strings.Contains(text, "the search continues") {
 			t.Error(text)
 		}
@@ -116,13 +106,11 @@ func TestSearchesShareASecret(t *testing.T) {
 }
 
 func TestRefusalsOfTheServer(t *testing.T) {
-	longtest.RequireOrRace(t)
-	other := &server.SubjectPermission{Allow: []string{"orders.>"}}
-	address := serverWith(t, &server.Options{Users: []*server.User{
-		{Username: "all", Password: "p"},
-		{Username: "deaf", Password: "p", Permissions: &server.Permissions{Subscribe: other}},
-		{Username: "mute", Password: "p", Permissions: &server.Permissions{Publish: other}},
-	}})
+	address := natstest.Start(t, `authorization {users: [
+		{user: all, password: p}
+		{user: deaf, password: p, permissions: {subscribe: "orders.>"}}
+		{user: mute, password: p, permissions: {publish: "orders.>"}}
+	]}`).Address
 	as := func(user string) Options {
 		return Options{Secret: "sesame", Server: "nats://" + user + ":p@" + address}
 	}
@@ -133,29 +121,17 @@ func TestRefusalsOfTheServer(t *testing.T) {
 		}
 	}
 	const allow = "publish and subscribe to caulk.>"
-	_, err := Listen("", 2, as("deaf"))
+	_, err := Listen(2, as("deaf"))
 	expect("a host that cannot subscribe", err, allow)
 	expect("a process that cannot subscribe", <-startJoins(t, 1, as("deaf"), systemOf), allow)
 	expect("a process that cannot publish", <-startJoins(t, 1, as("mute"), systemOf), allow)
 	startJoins(t, 1, as("all"), systemOf)
 	expect("a host that cannot publish", prove(t, listen(t, 2, as("mute"))), allow)
 
-	_, err = Listen("", 2, Options{Server: serverWith(t, &server.Options{MaxSubs: 1})})
+	_, err = Listen(2, Options{Server: natstest.Start(t, "max_subscriptions: 1").Address})
 	expect("one subscription", err, "two subscriptions")
 
 	h := listen(t, 2, as("all"))
 	h.link.conn.Close() // as the client does if its credentials have expired
 	expect("a closed connection", prove(t, h), "has ended")
-}
-
-func TestExistingServerHasNoPort(t *testing.T) {
-	h := listen(t, 2, Options{Server: StartServer(t)})
-	address := "not started"
-	h.Start(func(given string) *exec.Cmd {
-		address = given
-		return exec.Command("")
-	})
-	if err := prove(t, h); err == nil || h.Port() != "" || address != "" {
-		t.Errorf("the port is %q, the address %q, and the error %v", h.Port(), address, err)
-	}
 }

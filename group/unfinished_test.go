@@ -9,7 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos/twophase"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/sys/natstest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -31,8 +31,7 @@ func begun(t *testing.T) (sys model.System, file string, states int64) {
 
 // The time limit and an interrupt end the wait for a lost process, with the report of the checkpoint.
 func TestWaitForLostProcessEnds(t *testing.T) {
-	longtest.RequireOrRace(t)
-	url := StartServer(t)
+	url := natstest.Start(t, "").Address
 	sys, file, states := begun(t)
 	for bound, limit := range map[string]time.Duration{"time": 200 * time.Millisecond, "interrupted": 0} {
 		ctx, interrupt := context.WithCancel(t.Context())
@@ -42,14 +41,14 @@ func TestWaitForLostProcessEnds(t *testing.T) {
 				interrupt()
 			}
 		}}
-		h, err := Listen("", 2, o)
+		h, err := Listen(2, o)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer h.Close()
 		joined, leave := context.WithCancel(t.Context())
 		defer leave()
-		go Join(joined, "", o, func(trace.Setting) (model.System, error) {
+		go Join(joined, o, func(trace.Setting) (model.System, error) {
 			leave()
 			return sys, &lostError{"a process was stopped"}
 		})

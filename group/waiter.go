@@ -16,7 +16,7 @@ const (
 
 // waiter decides for a process that has joined which host it works for, and when it leaves. It reads no clock.
 //
-// On an existing server, every host with the secret receives the hellos of the process. So a host
+// Every host with the secret receives the hellos of the process. So a host
 // reserves the process before an attempt. And the end or the refusal of one host does not send the
 // process away from another.
 type waiter struct {
@@ -33,7 +33,6 @@ type waiter struct {
 
 	reserver string // the last host that has reserved the process
 	reserved time.Time
-	isChild  bool   // that host has started the process
 	served   string // the last host in whose search the process has taken part
 }
 
@@ -62,7 +61,7 @@ func (w *waiter) hear(o order, now time.Time) {
 		w.heard, w.isWarned = now, false
 		holder := w.reservation(now)
 		if o.Reserves && (holder == "" || holder == o.Host) {
-			w.reserver, w.reserved, w.isChild = o.Host, now, o.IsParent
+			w.reserver, w.reserved = o.Host, now
 		}
 	}
 }
@@ -83,12 +82,11 @@ func (w *waiter) reservation(now time.Time) string {
 
 // check reports whether the process leaves, and with which error. It tells the user about a long silence.
 func (w *waiter) check(now time.Time) (isDone bool, err error) {
-	hasOneHost := w.options.Server == "" // the host at the address; another ID there is its successor
 	isUnwanted := len(w.running) == 0 && now.Sub(w.answered) > lease
 	switch {
 	case w.served != "" && w.ended[w.served]:
 		return true, nil
-	case !hasOneHost && !isUnwanted:
+	case !isUnwanted:
 	case len(w.ended) > 0:
 		return true, nil
 	case w.refusal != "":
@@ -96,16 +94,12 @@ func (w *waiter) check(now time.Time) (isDone bool, err error) {
 	}
 	if w.heard.IsZero() {
 		if now.Sub(w.began) > patience/3 {
-			w.warn("still waiting: check that the search is running, that its address is right, and that the secret is the same")
+			w.warn("still waiting: check that the search is running, and that it has the same NATS server and secret")
 		}
 		return false, nil
 	}
-	limit := maxOutage
-	if w.isChild { // no network lies between, so the host has ended
-		limit = patience
-	}
 	switch silence := now.Sub(w.heard); {
-	case silence > limit:
+	case silence > maxOutage:
 		return true, errors.New("the machine that started the search does not answer")
 	case silence > patience:
 		w.warn("the machine that started the search does not answer; trying to join again for ten minutes")

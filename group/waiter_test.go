@@ -14,53 +14,49 @@ func TestWhenAProcessLeaves(t *testing.T) {
 		endOfA     = order{Host: "a", End: true}
 		endOfB     = order{Host: "b", End: true}
 		refusal    = order{Refused: "it differs"} // as every release sends it
-		parent     = order{Host: "a", Reserves: true, IsParent: true}
 		moment     = 2 * lease
 		longOutage = maxOutage - time.Minute
 	)
 	const stays, ends, givesUp = "stays", "<nil>", "the machine that started the search does not answer"
 	for _, c := range []struct {
-		name             string
-		events           []any
-		embedded, shared string
+		name   string
+		events []any
+		want   string
 	}{
-		{"no host yet", []any{time.Hour}, stays, stays},
-		{"an outage", []any{a, longOutage}, stays, stays},
-		{"two outages", []any{a, longOutage, a, longOutage}, stays, stays},
-		{"an outage after a long attempt", []any{a, time.Hour, serves("a"), longOutage}, stays, stays},
-		{"a host that stays away", []any{a, maxOutage, moment}, givesUp, givesUp},
-		{"a parent that is killed", []any{parent, patience, moment}, givesUp, givesUp},
-		{"the end of its search", []any{a, b, serves("a"), endOfA}, ends, ends},
-		{"the end of the only search", []any{a, endOfA, a, moment}, ends, ends},
-		{"the end of one search", []any{a, b, endOfA, longOutage}, ends, stays},
-		{"the end of both searches", []any{a, b, endOfA, endOfB, moment}, ends, ends},
-		{"an end before the other answer", []any{endOfA}, ends, stays},
-		{"the end of a successor", []any{a, time.Minute, b, endOfB}, ends, ends},
-		{"another end while its host is away", []any{a, serves("a"), time.Minute, b, endOfB}, ends, stays},
-		{"a refusal", []any{refusal, moment}, "it differs", "it differs"},
-		{"a refusal before the other answer", []any{refusal}, "it differs", stays},
-		{"a refusal of another host", []any{refusal, a, longOutage, refusal}, "it differs", stays},
+		{"no host yet", []any{time.Hour}, stays},
+		{"an outage", []any{a, longOutage}, stays},
+		{"two outages", []any{a, longOutage, a, longOutage}, stays},
+		{"an outage after a long attempt", []any{a, time.Hour, serves("a"), longOutage}, stays},
+		{"a host that stays away", []any{a, maxOutage, moment}, givesUp},
+		{"the end of its search", []any{a, b, serves("a"), endOfA}, ends},
+		{"the end of the only search", []any{a, endOfA, a, moment}, ends},
+		{"the end of one search", []any{a, b, endOfA, longOutage}, stays},
+		{"the end of both searches", []any{a, b, endOfA, endOfB, moment}, ends},
+		{"an end before the other answer", []any{endOfA}, stays},
+		{"the end of a successor", []any{a, time.Minute, b, endOfB}, ends},
+		{"another end while its host is away", []any{a, serves("a"), time.Minute, b, endOfB}, stays},
+		{"a refusal", []any{refusal, moment}, "it differs"},
+		{"a refusal before the other answer", []any{refusal}, stays},
+		{"a refusal of another host", []any{refusal, a, longOutage, refusal}, stays},
 	} {
-		for server, want := range map[string]string{"": c.embedded, "nats://shared": c.shared} {
-			now := time.Unix(0, 0)
-			w := newWaiter(Options{Server: server}, now)
-			for _, event := range c.events {
-				switch event := event.(type) {
-				case order:
-					w.hear(event, now)
-				case serves:
-					w.serve(string(event), now)
-				case time.Duration:
-					now = now.Add(event)
-				}
+		now := time.Unix(0, 0)
+		w := newWaiter(Options{}, now)
+		for _, event := range c.events {
+			switch event := event.(type) {
+			case order:
+				w.hear(event, now)
+			case serves:
+				w.serve(string(event), now)
+			case time.Duration:
+				now = now.Add(event)
 			}
-			got := stays
-			if isDone, err := w.check(now); isDone {
-				got = fmt.Sprint(err)
-			}
-			if got != want {
-				t.Errorf("%s, with the server %q: got %q, want %q", c.name, server, got, want)
-			}
+		}
+		got := stays
+		if isDone, err := w.check(now); isDone {
+			got = fmt.Sprint(err)
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
 }

@@ -1,12 +1,30 @@
-# Explores a system with ten pods. The image caulk contains your program.
+# Explores a system with ten pods, and a NATS server. The image caulk contains your program.
+# The connections have no TLS, so this is for a cluster whose network and pods you trust.
 apiVersion: v1
 kind: Service
 metadata:
-  name: caulk
+  name: caulk-nats
 spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector: {job-name: caulk}
+  selector: {app: caulk-nats}
+  ports:
+    - port: 4222
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: caulk-nats
+spec:
+  selector:
+    matchLabels: {app: caulk-nats}
+  template:
+    metadata:
+      labels: {app: caulk-nats}
+    spec:
+      containers:
+        - name: nats
+          image: nats:alpine
+          readinessProbe:
+            tcpSocket: {port: 4222}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -18,8 +36,11 @@ spec:
   completionMode: Indexed
   template:
     spec:
-      subdomain: caulk
       restartPolicy: OnFailure
+      initContainers:
+        - name: wait-for-nats  # caulk exits if the server is not running yet
+          image: busybox
+          command: [sh, -c, "until nc -z -w 1 caulk-nats 4222; do sleep 1; done"]
       containers:
         - name: caulk
           image: registry.example.org/caulk
@@ -32,8 +53,11 @@ spec:
           command: [sh, -c]
           args:
             - |
-              if [ "$JOB_COMPLETION_INDEX" != 0 ]; then exec caulk join caulk-0.caulk:4222; fi
-              caulk explore twophase --param managers=12 --machines 10 --max-memory 28GiB
+              if [ "$JOB_COMPLETION_INDEX" != 0 ]; then
+                exec caulk join --nats nats://caulk-nats:4222 --private-network
+              fi
+              caulk explore twophase --param managers=12 --machines 10 --max-memory 28GiB \
+                --nats nats://caulk-nats:4222 --private-network
               case $? in
                 0|1|3) ;;  # there is a report: do not repeat the search
                 *) exit 1 ;;

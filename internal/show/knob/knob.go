@@ -20,11 +20,12 @@ var (
 	MaxTimeouts    = Knob{"--max-timeouts", "model.Timeouts in System.Budgets"}
 	NoReduction    = Knob{"--reduce none", "Options.NoReduction"}
 	NoTimeoutLimit = Knob{"--max-timeouts unlimited", "no model.Timeouts in System.Budgets"}
+	PrivateNetwork = Knob{"--private-network", "Options.PrivateNetwork"}
 	Set            = Knob{"--network set", "the network model.Set"}
 	Symmetry       = Knob{"--symmetry", "Options.Symmetry"}
 	TimersLast     = Knob{"--timers-last", "System.TimersLast"}
 
-	all = []Knob{Assumptions, Depth, Effort, Faults, FaultBudgets, MaxMemory, MaxStates, MaxTime, MaxTimeouts, NoReduction, NoTimeoutLimit, Set, Symmetry, TimersLast}
+	all = []Knob{Assumptions, Depth, Effort, Faults, FaultBudgets, MaxMemory, MaxStates, MaxTime, MaxTimeouts, NoReduction, NoTimeoutLimit, PrivateNetwork, Set, Symmetry, TimersLast}
 )
 
 // String returns both names.
