@@ -222,11 +222,10 @@ func unmarshal(text []byte, v any) error {
 	if !ok {
 		return err
 	}
-	keys := textfile.KeysTo(mismatch, v)
-	if len(keys) == 0 {
+	if mismatch.Field == "" {
 		return fmt.Errorf("it has the wrong type: %s", mismatch.Value)
 	}
-	return fmt.Errorf("%q has the wrong type: %s", keys[len(keys)-1], mismatch.Value)
+	return fmt.Errorf("%.60q has the wrong type: %s", mismatch.Field, mismatch.Value)
 }
 
 // Write writes a path file, with a line for each step. The path must have a setting. The output is

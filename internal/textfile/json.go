@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -25,30 +23,10 @@ func Unmarshal(text []byte, v any) error {
 	if !ok {
 		return err
 	}
-	keys := KeysTo(mismatch, v)
-	if len(keys) == 0 {
+	if mismatch.Field == "" {
 		return errors.New("it is a JSON " + mismatch.Value)
 	}
-	return fmt.Errorf("line %d: %q has the wrong type: %s", lineBefore(text, mismatch.Offset), keys[len(keys)-1], mismatch.Value)
-}
-
-// KeysTo returns the keys of the fields that lead to a value of the wrong type, given the argument of json.Unmarshal. The Field of the error
-// also has the keys of maps and the indexes of lists, or with GOEXPERIMENT=nojsonv2 the names of embedded types.
-func KeysTo(mismatch *json.UnmarshalTypeError, v any) (keys []string) {
-	k := keyChecker{fields: map[reflect.Type]map[string]reflect.Type{}}
-	t := reflect.TypeOf(v)
-	for key := range strings.SplitSeq(mismatch.Field, ".") {
-		for slices.Contains([]reflect.Kind{reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map}, t.Kind()) {
-			t = t.Elem()
-		}
-		if t.Kind() != reflect.Struct {
-			break
-		}
-		if field, isField := k.fieldsOf(t)[strings.ToLower(key)]; isField {
-			keys, t = append(keys, key), field
-		}
-	}
-	return keys
+	return fmt.Errorf("line %d: %.60q has the wrong type: %s", lineBefore(text, mismatch.Offset), mismatch.Field, mismatch.Value)
 }
 
 // cure returns a clause for the usual mistakes of people who write or paste JSON, or "". The text ends with the first wrong byte.

@@ -2,142 +2,97 @@ package textfile
 
 import (
 	"bytes"
-	"encoding/json"
+	jsonv1 "encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
+	"errors"
 	"fmt"
-	"reflect"
+	"slices"
 	"strings"
 )
 
 // mostWarnings limits the warnings about one file. Each of a million moves can have the same mistake.
 const mostWarnings = 10
 
+// strict has the rules of encoding/json, but stops at the first key that is unknown or repeated.
+var strict = json.JoinOptions(
+	jsonv1.DefaultOptionsV1(),
+	jsonv1.ReportErrorsWithLegacySemantics(false),
+	json.RejectUnknownMembers(true),
+	jsontext.AllowDuplicateNames(false),
+)
+
 // IgnoredKeys returns a warning for each key of a JSON text that json.Unmarshal passes over in silence when it fills a T:
 // a key that T lacks, and a key that an object has twice. Each warning has one line, and names the line of the key. Where T
-// has an interface, or a type that decodes itself, all keys are known.
+// has an interface, or a type with the method UnmarshalJSON, all keys are known. The search ends after ten such keys, and at any
+// other mistake.
 func IgnoredKeys[T any](text []byte) []string {
-	var k keyChecker
-	k.check(reflect.TypeFor[T](), text, 1)
-	return k.warnings
+	var keys Keys[T]
+	keys.check(text, 1)
+	return keys.Warnings
 }
 
-// keyChecker collects the warnings about one file.
-type keyChecker struct {
-	text      []byte
-	firstLine int // of the text
-	decoder   *json.Decoder
-	fields    map[reflect.Type]map[string]reflect.Type // of structs, by their keys in lower case
-	warned    map[string]bool
-	warnings  []string
+// Keys is IgnoredKeys for a file with many JSON texts. The zero value is ready.
+type Keys[T any] struct {
+	Warnings []string // at most ten; the same mistake has only one
 }
 
-// check checks a text that begins in a line of the file.
-func (k *keyChecker) check(t reflect.Type, text []byte, line int) {
-	if k.fields == nil {
-		k.fields = map[reflect.Type]map[string]reflect.Type{}
-		k.warned = map[string]bool{}
+// Unmarshal decodes a text that begins in a line of the file, as encoding/json does, and adds its warnings.
+func (k *Keys[T]) Unmarshal(text []byte, line int) (T, error) {
+	value, isClean := k.check(text, line)
+	if isClean { // a file can have millions of lines, so decode each only once
+		return value, nil
 	}
-	k.text = text
-	k.firstLine = line
-	k.decoder = json.NewDecoder(bytes.NewReader(text))
-	k.decoder.UseNumber()
-	if json.Valid(text) { // Unmarshal reports what is not; this also limits the depth
-		_ = k.value(t)
-	}
+	var lenient T
+	err := jsonv1.Unmarshal(text, &lenient)
+	return lenient, err
 }
 
-// value checks the next value.
-func (k *keyChecker) value(t reflect.Type) error {
-	for t.Kind() == reflect.Pointer {
-		t = t.Elem()
+// check adds the warnings about a text. It returns the value of a text without any mistake.
+func (k *Keys[T]) check(text []byte, line int) (value T, isClean bool) {
+	err := json.Unmarshal(text, &value, strict)
+	if err == nil {
+		return value, true
 	}
-	if reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) {
-		t = reflect.TypeFor[any]()
-	}
-	token, err := k.decoder.Token()
-	switch token {
-	case json.Delim('{'):
-		return k.object(t)
-	case json.Delim('['):
-		return k.list(t)
-	}
-	return err
-}
-
-func (k *keyChecker) list(t reflect.Type) error {
-	for k.decoder.More() {
-		if err := k.value(elementOf(t)); err != nil {
-			return err
+	// The decoder reports only the first key, but a harmless one must not hide a misspelt one. So remove it, and decode again.
+	rest := text
+	for range mostWarnings {
+		mistake, offset := keyMistake(err)
+		if mistake == "" || len(k.Warnings) == mostWarnings {
+			break
 		}
+		if !slices.ContainsFunc(k.Warnings, func(w string) bool { return strings.HasSuffix(w, mistake) }) {
+			removed := int64(len(text) - len(rest))
+			k.Warnings = append(k.Warnings, fmt.Sprintf("line %d: %s", line-1+lineBefore(text, removed+offset+1), mistake))
+		}
+		rest = withoutMember(rest, int(offset))
+		err = json.Unmarshal(rest, new(T), strict)
 	}
-	_, err := k.decoder.Token()
-	return err
+	return value, false
 }
 
-func (k *keyChecker) object(t reflect.Type) error {
-	seen := map[string]bool{}
-	for k.decoder.More() {
-		token, err := k.decoder.Token()
-		if err != nil {
-			return err
-		}
-		key, _ := token.(string)
-		name, member := key, elementOf(t)
-		if t.Kind() == reflect.Struct {
-			name = strings.ToLower(key)
-			member = k.fieldsOf(t)[name]
-		}
-		switch {
-		case member == nil:
-			k.warn("the key %.60q is unknown, and is ignored: check its spelling", key)
-			member = reflect.TypeFor[any]()
-		case seen[name]:
-			k.warn("the key %.60q is there twice, and its last value counts: remove one", key)
-		}
-		seen[name] = true
-		if err := k.value(member); err != nil {
-			return err
-		}
+// keyMistake describes the error for an unknown or repeated key, and returns where that key begins. For other errors it returns "".
+func keyMistake(err error) (mistake string, offset int64) {
+	if e, ok := errors.AsType[*json.SemanticError](err); ok && e.Err == json.ErrUnknownName {
+		return fmt.Sprintf("the key %.60q is unknown, and is ignored: check its spelling", e.JSONPointer.LastToken()), e.ByteOffset
 	}
-	_, err := k.decoder.Token()
-	return err
+	if e, ok := errors.AsType[*jsontext.SyntacticError](err); ok && e.Err == jsontext.ErrDuplicateName {
+		return fmt.Sprintf("the key %.60q is there twice, and its last value counts: remove one", e.JSONPointer.LastToken()), e.ByteOffset
+	}
+	return "", 0
 }
 
-// warn adds a warning about the key that was just read, unless it has the same for an earlier line.
-func (k *keyChecker) warn(format, key string) {
-	text := fmt.Sprintf(format, key)
-	if k.warned[text] || len(k.warnings) == mostWarnings {
-		return
+// withoutMember returns a JSON text without the member of an object that begins at an offset, or nil if that member is invalid.
+func withoutMember(text []byte, begin int) []byte {
+	_, value, _ := bytes.Cut(text[endOfString(text, begin):], []byte(":"))
+	d := jsontext.NewDecoder(bytes.NewBuffer(value), jsonv1.DefaultOptionsV1())
+	if d.SkipValue() != nil {
+		return nil
 	}
-	k.warned[text] = true
-	k.warnings = append(k.warnings, fmt.Sprintf("line %d: %s", k.firstLine-1+lineBefore(k.text, k.decoder.InputOffset()), text))
-}
-
-// fieldsOf returns the types of the fields of a struct, by their keys in lower case.
-func (k *keyChecker) fieldsOf(t reflect.Type) map[string]reflect.Type {
-	if k.fields[t] != nil {
-		return k.fields[t]
+	before := bytes.TrimSpace(text[:begin])
+	after, hasComma := bytes.CutPrefix(bytes.TrimLeft(value[d.InputOffset():], " \t\r\n"), []byte(","))
+	if !hasComma {
+		before = bytes.TrimSuffix(before, []byte(","))
 	}
-	fields := map[string]reflect.Type{}
-	for _, f := range reflect.VisibleFields(t) {
-		key, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		isFlattened := f.Anonymous && key == ""
-		if isFlattened || !f.IsExported() || key == "-" {
-			continue
-		}
-		if key == "" {
-			key = f.Name
-		}
-		fields[strings.ToLower(key)] = f.Type
-	}
-	k.fields[t] = fields
-	return fields
-}
-
-// elementOf returns the type of the elements of a list or a map; for another type, any.
-func elementOf(t reflect.Type) reflect.Type {
-	switch t.Kind() {
-	case reflect.Slice, reflect.Array, reflect.Map:
-		return t.Elem()
-	}
-	return reflect.TypeFor[any]()
+	return slices.Concat(before, after)
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/caulk-go/caulk/internal/textfile"
 )
@@ -31,7 +30,7 @@ type Reader struct {
 	number int  // of the line that Next returned last
 	read   int  // lines
 	begun  bool // the head has been read
-	keys   textfile.LineKeys[Line]
+	keys   textfile.Keys[Line]
 }
 
 // NewReader returns a reader for a trace from its beginning. It buffers.
@@ -44,7 +43,7 @@ func (r *Reader) Number() int { return r.number }
 
 // Warnings returns a sentence, which begins with the number of a line, for each key in the lines so far that is unknown, or that an
 // object has twice. There are at most ten.
-func (r *Reader) Warnings() []string { return r.keys.Warnings() }
+func (r *Reader) Warnings() []string { return r.keys.Warnings }
 
 // Next returns the next line that is not blank. If a tool has spread its JSON over several lines, Number
 // is that of the first. Next checks that the first line, and no other, is a Head
@@ -58,15 +57,14 @@ func (r *Reader) Next() (Line, error) {
 		return Line{}, err
 	}
 	r.number = r.read
-	line, err := parse(text)
+	line, err := r.parse(text)
 	if err != nil && openBrackets(text) > 0 {
 		text, err = r.continued(text)
 		if err != nil {
 			return Line{}, err
 		}
-		line, err = parse(text)
+		line, err = r.parse(text)
 	}
-	r.keys.Check(text, r.number)
 	switch {
 	case err != nil:
 	case !r.begun && line.Head == nil:
@@ -169,8 +167,9 @@ func (r *Reader) untilNewline() (text []byte, err error) {
 	}
 }
 
-func parse(text []byte) (line Line, err error) {
-	if err := json.Unmarshal(text, &line); err != nil {
+func (r *Reader) parse(text []byte) (Line, error) {
+	line, err := r.keys.Unmarshal(text, r.number)
+	if err != nil {
 		mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err)
 		switch {
 		case !ok:
@@ -178,7 +177,7 @@ func parse(text []byte) (line Line, err error) {
 		case mismatch.Field == "":
 			return Line{}, errors.New("it is not a JSON object: each line of a trace is one")
 		}
-		return Line{}, fmt.Errorf("its %q cannot be a %s", strings.Join(textfile.KeysTo(mismatch, &line), "."), mismatch.Value)
+		return Line{}, fmt.Errorf("its %.60q cannot be a %s", mismatch.Field, mismatch.Value)
 	}
 	fields := 0
 	for _, set := range []bool{line.Head != nil, line.Step != nil, line.Commit != nil, line.Stop != nil, line.Panic != nil} {
