@@ -97,6 +97,7 @@ func TestChangedConfiguration(t *testing.T) {
 	checkChangedRuns(t, "caulk node --config node.json", "node.json", []changedRun{ // the value of drop keeps the node from starting
 		{"a key twice", replacing(`"id": 1`, "\"id\": 1,\n\"id\": 2"), command.StatusBad, `warning: node.json: line 2: the key "id" is there twice`},
 		{"a peer twice", replacing(`"id": 1`, `"id": 1, "peer": ["2=a:1", "2=b:1"]`), command.StatusBad, "manager 2 has two addresses"},
+		{"a word for a switch", replacing(`"id": 1`, `"id": 1, "lossy": "yes"`), command.StatusBad, `node.json: "lossy" must be true or false`},
 		{"a large number", replacing(`"id": 1`, `"id": 9007199254740993`), command.StatusBad, "9007199254740993"},
 	})
 }

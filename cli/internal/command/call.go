@@ -10,8 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	urfave "github.com/urfave/cli/v2"
-
 	"github.com/caulk-go/caulk/internal/textfile"
 )
 
@@ -26,8 +24,8 @@ type Call struct {
 	Args    []string
 	Status  int // the exit status
 
-	command *Command // nil until it is known
-	values  *urfave.Context
+	command *Command            // nil until it is known
+	values  map[string][]string // of the flags that are set
 	err     error
 	warned  []string
 }
@@ -72,35 +70,42 @@ func (c *Call) Arg() string {
 }
 
 // Has reports whether the command has a flag.
-func (c *Call) Has(name string) bool {
-	return slices.ContainsFunc(c.command.Flags, func(f Flag) bool { return f.Name == name })
-}
+func (c *Call) Has(name string) bool { return c.command.flag(name) != nil }
 
 // IsSet reports whether one of the flags is set.
-func (c *Call) IsSet(names ...string) bool { return slices.ContainsFunc(names, c.values.IsSet) }
+func (c *Call) IsSet(names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return c.values[name] != nil })
+}
 
 // Bool reports whether a flag without a value is on.
-func (c *Call) Bool(name string) bool { return c.values.Bool(name) }
+func (c *Call) Bool(name string) bool {
+	on, _ := strconv.ParseBool(c.String(name))
+	return on
+}
 
 // String returns the value of a flag, or "" if it is repeatable or not set.
 func (c *Call) String(name string) string {
-	text, _ := c.values.Value(name).(string)
-	return text
+	if !c.IsSet(name) || c.command.flag(name).Repeatable {
+		return ""
+	}
+	return c.values[name][0]
 }
 
 // Strings returns all values of a flag, which need not be repeatable.
-func (c *Call) Strings(name string) []string {
-	if text := c.String(name); text != "" {
-		return []string{text}
+func (c *Call) Strings(name string) []string { return c.values[name] }
+
+// Default sets a flag, unless it is set or the value is empty.
+func (c *Call) Default(name, value string) {
+	if c.Has(name) && !c.IsSet(name) && value != "" {
+		c.add(c.command.flag(name), value)
 	}
-	return c.values.StringSlice(name)
 }
 
-// Default sets a flag, unless it is set.
-func (c *Call) Default(name, value string) {
-	if !c.IsSet(name) {
-		c.Check(c.values.Set(name, value))
+func (c *Call) add(f *Flag, value string) {
+	if f.Repeatable {
+		value = strings.TrimSpace(value)
 	}
+	c.values[f.Name] = append(c.values[f.Name], value)
 }
 
 // Words returns those flags of the groups that are set, as words of a command line that Parse reads
@@ -108,26 +113,20 @@ func (c *Call) Default(name, value string) {
 func (c *Call) Words(groups ...[]Flag) (words []string) {
 	for _, named := range slices.Concat(groups...) {
 		f := c.command.flag(named.Name)
-		if f == nil {
-			continue
-		}
-		if f.isBool() && c.Bool(f.Name) {
-			words = append(words, "--"+f.Name)
-		}
-		for _, value := range c.Strings(f.Name) {
-			words = append(words, f.words(value)...)
+		for _, value := range c.Strings(named.Name) {
+			switch {
+			case f.isBool():
+				if c.Bool(f.Name) {
+					words = append(words, "--"+f.Name)
+				}
+			case strings.HasPrefix(value, "-") && value != "-": // as a word of its own, it could be read as a flag
+				words = append(words, "--"+f.Name+"="+value)
+			default:
+				words = append(words, "--"+f.Name, value)
+			}
 		}
 	}
 	return words
-}
-
-// words returns a flag with a value. They are one word if the value could be read as something else.
-func (f *Flag) words(value string) []string {
-	looksLikeFlag := strings.HasPrefix(value, "-") && value != "-"
-	if looksLikeFlag || !strings.HasPrefix(value, f.Prefix) {
-		return []string{"--" + f.Name + "=" + value}
-	}
-	return []string{"--" + f.Name, value}
 }
 
 // ReadConfig sets the flags that a JSON file contains, unless the command line sets them.
@@ -161,9 +160,10 @@ func (c *Call) ReadConfig(name string) error {
 			if text == "" {
 				return fmt.Errorf("%s: %q must be a string that is not empty, a number, true or false", name, key)
 			}
-			if err := c.values.Set(key, text); err != nil {
-				return fmt.Errorf("%s: %q: %w", name, key, err)
+			if _, err := strconv.ParseBool(text); err != nil && flag.isBool() {
+				return fmt.Errorf("%s: %q must be true or false", name, key)
 			}
+			c.add(flag, text)
 		}
 	}
 	return nil

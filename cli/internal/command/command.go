@@ -53,16 +53,12 @@ type Flag struct {
 	EnvVars    []string // provide the default
 	Doc        string
 	Brief      string // takes the place of a long Doc in the list of common flags
-
-	// A flag with an optional value has the value Implied if it is given without one. The next argument is
-	// its value only if that starts with Prefix. The help shows neither.
-	Implied, Prefix string
 }
 
 // AgentList is the Value of a flag that takes agents, separated by commas.
 const AgentList = "IDS"
 
-func (f *Flag) isBool() bool { return f.Value == "" && f.Implied == "" }
+func (f *Flag) isBool() bool { return f.Value == "" }
 
 // Without removes flags from a list.
 func Without(flags []Flag, names ...string) []Flag {

@@ -1,8 +1,9 @@
 package command
 
 import (
+	"os"
+	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	urfave "github.com/urfave/cli/v2"
@@ -52,33 +53,110 @@ func (c *Call) helpArguments(name string, args []string) []string {
 	return []string{name, rest[0]}
 }
 
-// Parse reads the flags and arguments of a command. If it takes no arguments, a single argument is
-// the value of --algo.
+// Parse reads the flags and arguments of a command. Flags can be anywhere before a "--". If the command takes no
+// arguments, a single argument is the value of --algo.
 func (c *Call) Parse(command *Command, args []string) error {
 	c.command = command
-	flags, arguments, err := separateFlags(command, args, c.Algorithms)
-	if err != nil {
-		return err
+	c.values = map[string][]string{}
+	p := &parser{call: c, words: args}
+	var verbatim []string
+	if i := slices.Index(args, "--"); i >= 0 {
+		p.words, verbatim = args[:i], args[i+1:]
 	}
-	app := &urfave.App{
-		HideHelp:                  true,
-		DisableSliceFlagSeparator: true, // a start value may contain a comma
-		Action: func(values *urfave.Context) error {
-			c.values = values
-			return c.setArguments(arguments)
-		},
-	}
+	app := &urfave.App{HideHelp: true, Action: p.takeArgument, OnUsageError: p.explain}
 	for _, f := range command.Flags {
-		switch {
-		case f.isBool():
-			app.Flags = append(app.Flags, &urfave.BoolFlag{Name: f.Name})
-		case f.Repeatable:
-			app.Flags = append(app.Flags, &urfave.StringSliceFlag{Name: f.Name})
-		default: // also numbers, because urfave/cli reads 010 as 8
-			app.Flags = append(app.Flags, &urfave.StringFlag{Name: f.Name, EnvVars: f.EnvVars})
+		app.Flags = append(app.Flags, &urfave.GenericFlag{Name: f.Name, Value: flagValue{p, &f}})
+	}
+	for len(p.words) > 0 { // urfave/cli stops at each argument
+		if !c.Check(app.Run(append([]string{c.Name}, p.words...))) {
+			return c.err
 		}
 	}
-	return app.Run(append([]string{c.Name}, flags...))
+	for _, text := range verbatim {
+		p.arguments = append(p.arguments, argument{text: text})
+	}
+	for _, f := range command.Flags {
+		for _, variable := range f.EnvVars {
+			c.Default(f.Name, os.Getenv(variable))
+		}
+	}
+	return c.setArguments(p.arguments)
+}
+
+// parser collects what urfave/cli finds in a command line.
+type parser struct {
+	call      *Call
+	words     []string // after the last argument so far
+	next      argument // what is known of the next argument
+	arguments []argument
+}
+
+func (p *parser) takeArgument(parsed *urfave.Context) error {
+	if parsed.Args().Present() {
+		p.arguments = append(p.arguments, argument{parsed.Args().First(), p.next.after, p.next.value})
+	}
+	p.next = argument{}
+	p.words = parsed.Args().Tail()
+	return nil
+}
+
+// explain turns an error of urfave/cli into a usage error. Such an error has no type: only its text has the cause and the flag.
+func (p *parser) explain(_ *urfave.Context, err error, _ bool) error {
+	if name, ok := strings.CutPrefix(err.Error(), "flag provided but not defined: -"); ok {
+		return p.unknownFlag(name)
+	}
+	if name, ok := strings.CutPrefix(err.Error(), "flag needs an argument: -"); ok {
+		return Usagef("--%s needs a value", name)
+	}
+	return Usagef("%v", err)
+}
+
+// unknownFlag returns the error for a flag that the command lacks.
+func (p *parser) unknownFlag(name string) error {
+	command := p.call.command
+	hasParam := func(a model.Algorithm) bool {
+		return slices.ContainsFunc(a.Params, func(p model.Param) bool { return p.Name == name })
+	}
+	if command.flag("param") == nil || !slices.ContainsFunc(p.call.Algorithms, hasParam) {
+		return Usagef("%s has no flag --%s%s", command.Name, name, didYouMean("--", name, command.flagNames()))
+	}
+	value := "N"
+	withNumber := regexp.MustCompile(`-` + regexp.QuoteMeta(name) + `[= ](-?\d+)( |$)`)
+	if match := withNumber.FindStringSubmatch(strings.Join(p.words, " ")); match != nil {
+		value = match[1]
+	}
+	return Usagef("%s has no flag --%s: did you mean --param %[2]s=%s?", command.Name, name, value)
+}
+
+// flagValue receives the values of a flag from urfave/cli, whose own types accept a repeated flag and a missing value, and read 010 as 8.
+type flagValue struct {
+	*parser
+	flag *Flag
+}
+
+func (v flagValue) String() string   { return "" }
+func (v flagValue) IsBoolFlag() bool { return v.flag.isBool() }
+
+// Set records its errors in the Call, because urfave/cli would reword them.
+func (v flagValue) Set(value string) error {
+	c, f := v.call, v.flag
+	name, _, _ := strings.Cut(value, "=")
+	isFlag := strings.HasPrefix(name, "--") && c.Has(name[2:])
+	isNextFlag := isFlag && !slices.Contains(v.words, "--"+f.Name+"="+value)
+	switch {
+	case c.IsSet(f.Name) && !f.Repeatable:
+		c.Failf("--%s is given twice", f.Name)
+	case f.isBool() && value != "true":
+		c.Failf("--%s takes no value, but %q is given", f.Name, value)
+	case value == "" || isNextFlag:
+		c.Failf("--%s needs a value", f.Name)
+	}
+	c.add(f, value)
+	v.next = argument{}
+	if !f.isBool() {
+		v.next = argument{after: f, value: value}
+	}
+	return nil
 }
 
 func isHelp(arg string) bool { return arg == "--help" || arg == "-help" || arg == "-h" }
@@ -87,84 +165,6 @@ func isHelp(arg string) bool { return arg == "--help" || arg == "-help" || arg =
 func WantsHelp(args []string) bool {
 	i := slices.IndexFunc(args, func(arg string) bool { return arg == "--" || isHelp(arg) })
 	return i >= 0 && args[i] != "--"
-}
-
-// separateFlags separates flags from arguments, and writes them as --name=value, the only form that
-// urfave/cli parses without surprises. So flags can be anywhere, and a value can start with a dash.
-// Unlike urfave/cli, it rejects repeated flags, empty values and missing values. After "--" there are
-// only arguments; "-" alone is an argument.
-func separateFlags(command *Command, args []string, algorithms []model.Algorithm) (flags []string, arguments []argument, err error) {
-	seen := map[string]bool{}
-	var next argument // what is known of the next word, if it is an argument
-	for len(args) > 0 {
-		arg := args[0]
-		args = args[1:]
-		word := argument{arg, next.after, next.value}
-		next = argument{}
-		if arg == "--" {
-			for _, text := range args {
-				arguments = append(arguments, argument{text: text})
-			}
-			break
-		}
-		if arg == "-" || !strings.HasPrefix(arg, "-") {
-			arguments = append(arguments, word)
-			continue
-		}
-		name, value, hasValue := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(arg, "-"), "-"), "=")
-		flag := command.flag(name)
-		if flag == nil {
-			if !hasValue && len(args) > 0 {
-				value = args[0]
-			}
-			return nil, nil, unknownFlag(command, name, value, algorithms)
-		}
-		if seen[name] && !flag.Repeatable {
-			return nil, nil, Usagef("--%s is given twice", name)
-		}
-		seen[name] = true
-		if flag.isBool() {
-			if hasValue {
-				return nil, nil, Usagef("--%s takes no value, but %q is given", name, value)
-			}
-			flags = append(flags, "--"+name)
-			continue
-		}
-		switch {
-		case hasValue:
-		case len(args) > 0 && !isFlag(command, args[0]) && strings.HasPrefix(args[0], flag.Prefix):
-			value, args = args[0], args[1:]
-		default:
-			value = flag.Implied
-		}
-		if value == "" {
-			return nil, nil, Usagef("--%s needs a value", name)
-		}
-		flags = append(flags, "--"+name+"="+value)
-		next = argument{after: flag, value: value}
-	}
-	return flags, arguments, nil
-}
-
-// unknownFlag returns the error for a flag that a command lacks. value is the word that follows it.
-func unknownFlag(command *Command, name, value string, algorithms []model.Algorithm) error {
-	hasParam := func(a model.Algorithm) bool {
-		return slices.ContainsFunc(a.Params, func(p model.Param) bool { return p.Name == name })
-	}
-	if command.flag("param") == nil || !slices.ContainsFunc(algorithms, hasParam) {
-		return Usagef("%s has no flag --%s%s", command.Name, name, didYouMean("--", name, command.flagNames()))
-	}
-	if _, err := strconv.Atoi(value); err != nil {
-		value = "N"
-	}
-	return Usagef("%s has no flag --%s: did you mean --param %[2]s=%s?", command.Name, name, value)
-}
-
-// isFlag reports whether an argument after a flag is another flag of the command,
-// and not the value of the first.
-func isFlag(command *Command, arg string) bool {
-	name, _, _ := strings.Cut(strings.TrimPrefix(arg, "--"), "=")
-	return arg == "--" || strings.HasPrefix(arg, "--") && command.flag(name) != nil
 }
 
 func find(commands []*Command, name string) (*Command, error) {

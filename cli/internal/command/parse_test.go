@@ -5,10 +5,9 @@ import (
 	"testing"
 )
 
-func TestSeparateFlags(t *testing.T) {
-	command := &Command{Name: "do", Flags: []Flag{
+func TestParse(t *testing.T) {
+	command := &Command{Name: "do", ArgsUsage: "[WORD...]", Flags: []Flag{
 		{Name: "one", Value: "V"}, {Name: "many", Value: "V", Repeatable: true}, {Name: "yes"},
-		{Name: "file", Implied: "true", Prefix: "fd:"}, {Name: "again", Value: "V", Implied: "all"},
 	}}
 	tests := []struct {
 		args, flags, arguments string
@@ -16,42 +15,49 @@ func TestSeparateFlags(t *testing.T) {
 	}{
 		{"", "", "", ""},
 		{"a b", "", "a b", ""},
-		{"a --one 1 b --yes c", "--one=1 --yes", "a b c", ""},
-		{"--one=1 a", "--one=1", "a", ""},
-		{"-one 1 -yes", "--one=1 --yes", "", ""},
-		{"--one=a=b", "--one=a=b", "", ""},
+		{"a --one 1 b --yes c", "--one 1 --yes", "a b c", ""},
+		{"--one=1 a", "--one 1", "a", ""},
+		{"-one 1 -yes", "--one 1 --yes", "", ""},
+		{"--one=a=b", "--one a=b", "", ""},
 		{"--one -1", "--one=-1", "", ""},
-		{"--one - -", "--one=-", "-", ""},
+		{"--one - -", "--one -", "-", ""},
 		{"--one=--yes", "--one=--yes", "", ""},
-		{"--many a,b --many c", "--many=a,b --many=c", "", ""},
+		{"--many 010 help --many 2 h", "--many 010 --many 2", "help h", ""},
+		{"--many a,b --many c", "--many a,b --many c", "", ""},
 		{"--yes -- --one -x --", "--yes", "--one -x --", ""},
-		{"--again --file", "--again=all --file=true", "", ""},
-		{"--again 1 --file a", "--again=1 --file=true", "a", ""},
-		{"--file fd:3 a", "--file=fd:3", "a", ""},
 		{"--one", "", "", "--one needs a value"},
 		{"--one=", "", "", "--one needs a value"},
 		{"--one --yes", "", "", "--one needs a value"},
 		{"--one --many=a", "", "", "--one needs a value"},
 		{"--one -- a", "", "", "--one needs a value"},
 		{"--one 1 --one 1", "", "", "--one is given twice"},
+		{"--one 1 a --one 2", "", "", "--one is given twice"},
 		{"--yes --yes", "", "", "--yes is given twice"},
-		{"--yes=true", "", "", `--yes takes no value, but "true" is given`},
+		{"--yes=false", "", "", `--yes takes no value, but "false" is given`},
 		{"--two 2", "", "", "do has no flag --two"},
 		{"--man 2", "", "", "do has no flag --man: did you mean --many?"},
-		{"---one 2", "", "", "do has no flag ---one: did you mean --one?"},
+		{"---one 2", "", "", "bad flag syntax: ---one"},
 	}
 	for _, test := range tests {
-		flags, arguments, err := separateFlags(command, strings.Fields(test.args), nil)
-		if text(err) != test.err {
+		var c Call
+		if err := c.Parse(command, strings.Fields(test.args)); text(err) != test.err {
 			t.Errorf("%q: error %q, not %q", test.args, text(err), test.err)
-			continue
 		}
-		var texts []string
-		for _, a := range arguments {
-			texts = append(texts, a.text)
+		flags := c.Words(command.Flags)
+		isRight := strings.Join(flags, " ") == test.flags && strings.Join(c.Args, " ") == test.arguments
+		if test.err == "" && !isRight {
+			t.Errorf("%q: flags %q and arguments %q", test.args, flags, c.Args)
 		}
-		if strings.Join(flags, " ") != test.flags || strings.Join(texts, " ") != test.arguments {
-			t.Errorf("%q: flags %q and arguments %q", test.args, flags, texts)
+	}
+}
+
+func TestEnvironmentProvidesTheDefault(t *testing.T) {
+	command := &Command{Name: "do", Flags: []Flag{{Name: "one", Value: "V", EnvVars: []string{"CAULK_ONE"}}}}
+	t.Setenv("CAULK_ONE", "default")
+	for args, want := range map[string]string{"": "default", "--one given": "given"} {
+		var c Call
+		if err := c.Parse(command, strings.Fields(args)); err != nil || c.String("one") != want {
+			t.Errorf("%q: %q, %v", args, c.String("one"), err)
 		}
 	}
 }
