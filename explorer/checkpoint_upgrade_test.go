@@ -75,6 +75,27 @@ func TestCheckpointsOfReleases(t *testing.T) {
 	}
 }
 
+// v0.2.0 has written these files with three processes, and with two machines. One process loads the states
+// of all. TestCheckpointsOfReleases compares the rest of each search with a new one.
+func TestCheckpointsOfSeveralProcesses(t *testing.T) {
+	checkout.Require(t)
+	for name, states := range map[string]int64{"twophase": 302, "mark3": 43} {
+		file := "testdata/checkpoints/continued-shared-" + name + ".checkpoint"
+		saved, err := explorer.ReadCheckpoint(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		a, _ := model.FindAlgorithm(algos.All(), name)
+		sys, err := saved.Setting.System(a)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := explore(t, sys, explorer.Options{Resume: file, MaxStates: 1}); r.States != states {
+			t.Errorf("%s: the search goes on from %d states, want %d", name, r.States, states)
+		}
+	}
+}
+
 func TestAnOutdatedCheckpointIsNeverOverwritten(t *testing.T) {
 	checkout.Require(t)
 	old, err := os.ReadFile("testdata/checkpoints/again-resend.checkpoint")
