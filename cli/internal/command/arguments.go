@@ -91,5 +91,9 @@ func (c *Call) unexpected(a argument) error {
 	default:
 		hint = fmt.Sprintf("--%s takes one value", a.after.Name)
 	}
-	return Hintf(hint, "%s: unexpected argument %q", c.command.Name, a.text)
+	shown := a.text
+	if strings.Contains(shown, "://") { // it can have a password
+		shown = printable.URLs(shown)
+	}
+	return Hintf(hint, "%s: unexpected argument %q", c.command.Name, shown)
 }

@@ -63,7 +63,7 @@ func (c *Call) Parse(command *Command, args []string) error {
 	if i := slices.Index(args, "--"); i >= 0 {
 		p.words, verbatim = args[:i], args[i+1:]
 	}
-	app := &urfave.App{HideHelp: true, Action: p.takeArgument, OnUsageError: p.explain}
+	app := &urfave.App{HideHelp: true, Action: p.takeArguments, OnUsageError: p.explain}
 	for _, f := range command.Flags {
 		app.Flags = append(app.Flags, &urfave.GenericFlag{Name: f.Name, Value: flagValue{p, &f}})
 	}
@@ -91,12 +91,18 @@ type parser struct {
 	arguments []argument
 }
 
-func (p *parser) takeArgument(parsed *urfave.Context) error {
-	if parsed.Args().Present() {
-		p.arguments = append(p.arguments, argument{parsed.Args().First(), p.next.after, p.next.value})
+// takeArguments takes all arguments up to the next flag, because each new start of urfave/cli copies the remaining words.
+func (p *parser) takeArguments(parsed *urfave.Context) error {
+	p.words = parsed.Args().Slice()
+	for i, word := range parsed.Args().Slice() {
+		if i > 0 && strings.HasPrefix(word, "-") { // the first is an argument in any case, such as "-"
+			break
+		}
+		p.next.text = word
+		p.arguments = append(p.arguments, p.next)
+		p.next = argument{}
+		p.words = p.words[1:]
 	}
-	p.next = argument{}
-	p.words = parsed.Args().Tail()
 	return nil
 }
 
