@@ -27,7 +27,7 @@ type testProgram struct {
 }
 
 // runNamed runs a command line in the case that has the name, or else in the only case below that name. If there are several, the name
-// of a service's test means the first, and so does a name in a file, which an earlier release can have written.
+// of a service's test means the first, and so does a name in a stored file, which up to v0.1.4 can be that of a test above the case.
 func (p *testProgram) runNamed(words []string, isFromFile bool) error {
 	name := servicetest.TestName(p.test)
 	hasRun, cases, err := p.runCase(name, words)
@@ -70,7 +70,7 @@ func (p *testProgram) runCase(name string, words []string) (hasRun bool, others 
 func (p *testProgram) noSuchCase(name string) error {
 	function, _, _ := strings.Cut(name, "/")
 	if function != name {
-		_ = p.command(function, name, []string{p.call.Name, "--version"}).Run() // an earlier release of the library runs the words in its first case
+		_ = p.command(function, name, nil).Run() // no case has the name, so each only lists itself
 	}
 	cases := servicetest.ReadCases(p.casesFile())
 	if len(cases) == 0 {
@@ -97,6 +97,7 @@ func (p *testProgram) command(name, wanted string, words []string) *exec.Cmd {
 	run := exec.CommandContext(p.call.Context, p.file, "-test.run", testPattern(name), "-test.timeout", "0")
 	run.Dir = p.dir
 	run.Env = append(run.Environ(),
+		servicetest.ProtocolSetting(),
 		TestCommand+"="+string(line),
 		TestReached+"="+p.reachedFile(),
 		servicetest.CaseVariable+"="+wanted,

@@ -23,7 +23,7 @@ import (
 // the case itself. If the command names another case, selected skips the test.
 func selected(t *testing.T, variants ...string) (variant string, isCommand bool) {
 	t.Helper()
-	if servicetest.Wanted() == "" {
+	if !servicetest.IsCommand() {
 		return "", false
 	}
 	variant, isWanted, err := servicetest.Select(servicetest.Case{Name: t.Name(), Variants: variants})

@@ -92,7 +92,7 @@ func (test *Test[S]) searchForCheck(t *testing.T, untyped setup.Test) (result te
 // runKeptWithEachCount is runKept with one processor and with several, because a path does not record how many its search has shown.
 func (test *Test[S]) runKeptWithEachCount(t *testing.T, untyped *setup.Test, file string) (*testcall.Failure, string, error) {
 	f, note, err := test.runKept(t, untyped, file)
-	if f != nil || !bubble.CanSetProcessors() {
+	if f != nil || !bubble.UnderCheck() {
 		return f, note, err
 	}
 	host := untyped.Host

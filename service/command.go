@@ -2,7 +2,6 @@ package service
 
 import (
 	"cmp"
-	"os"
 	"sync"
 	"time"
 
@@ -18,7 +17,7 @@ import (
 // runCommand runs the caulk command on the test and exits, if that command has started this program. It reports
 // whether the command is for another test, so that this one must not be searched.
 func (test *Test[S]) runCommand(t testcall.Call) (isForAnother bool) {
-	if os.Getenv(servicetest.CommandVariable) == "" {
+	if !servicetest.IsCommand() {
 		return false
 	}
 	_, isWanted, err := servicetest.Select(servicetest.Case{Name: t.Name(), IsService: true})

@@ -22,7 +22,7 @@ import (
 func (test *Test[S]) runOnly(t *testing.T, p story.Path) (*testcall.Failure, error) {
 	showsProcessors := test.showsProcessors()
 	f, err := test.runOnce(t, p, showsProcessors)
-	if errors.Is(err, errLeftPath) && bubble.CanSetProcessors() { // a path does not record how many its search has shown
+	if errors.Is(err, errLeftPath) && bubble.UnderCheck() { // a path does not record how many its search has shown
 		fmt.Fprintln(t.Output(), "(the path runs again, with another number of processors)")
 		return test.runOnce(t, p, !showsProcessors)
 	}

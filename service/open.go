@@ -115,10 +115,7 @@ func (test *Test[S]) expandJobs() (specs []rules.JobSpec, processes [][]process.
 }
 
 // UnderCheck reports whether the tests run under caulk check. A test that needs it can skip itself otherwise.
-func UnderCheck() bool {
-	controllable, err := bubble.Controllable()
-	return controllable || err != nil // Check reports the error
-}
+func UnderCheck() bool { return bubble.UnderCheck() }
 
 // preemptions returns the limit of preemptions.
 func (test *Test[S]) preemptions() int {
@@ -148,7 +145,7 @@ func (test *Test[S]) addDefaults() {
 func (test *Test[S]) effort() int { return testflag.Effort(cmp.Or(test.Effort, test.Options.Effort)) }
 
 // showsProcessors reports whether the service sees several processors. Without an effort, its search might no longer end then.
-func (test *Test[S]) showsProcessors() bool { return test.effort() > 0 && bubble.CanSetProcessors() }
+func (test *Test[S]) showsProcessors() bool { return test.effort() > 0 && UnderCheck() }
 
 // checkEffort returns an error if the effort or its demand makes no sense.
 func (test *Test[S]) checkEffort() error {

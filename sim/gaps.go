@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/sim/internal/search"
 )
@@ -80,15 +79,6 @@ func linuxGaps(features []string) []string {
 	}
 	list := printable.Line(strings.Join(features, ", "))
 	return []string{"not checked: code that needs what nodes have asked for, but the simulated Linux lacks: " + list}
-}
-
-// commandGaps returns a line if the command that has built the test controls less than the library expects.
-func commandGaps() []string {
-	if bubble.KnowsUnsortedJSON() {
-		return nil
-	}
-	const what = "the order in which encoding/json/v2 writes a map, because this caulk check is older than the caulk in go.mod"
-	return []string{gap(what, "install the command in that version")}
 }
 
 // optionGaps lists what else an option would add to the search.

@@ -17,7 +17,7 @@ func TestOnlyCaulkCheckRunsACluster(t *testing.T) {
 		defer func() { isSkipped = t.Skipped() }()
 		Check(t, Options{Executions: 1}, func(w *World) { w.Node(func(*Node) { hasRun = true }) })
 	})
-	if want := bubble.CanDrive() && !bubble.RandomScheduler; hasRun != want || isSkipped == want {
+	if want := bubble.UnderCheck() && !bubble.RandomScheduler; hasRun != want || isSkipped == want {
 		t.Errorf("the node has run: %t; the test is skipped: %t", hasRun, isSkipped)
 	}
 }

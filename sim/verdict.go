@@ -48,7 +48,6 @@ func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
 	lines = append(lines, faultGaps(s.options)...)
 	lines = append(lines, bufferGaps(r, s.options)...)
 	lines = append(lines, linuxGaps(r.Lacks)...)
-	lines = append(lines, commandGaps()...)
 	switch {
 	case r.IsLate: // what is missing may only need more executions
 		lines = append(lines, "next: allow more time with -timeout")

@@ -86,7 +86,7 @@ func optionalMethods(methods []*types.Func) []*types.Func {
 	var optional []*types.Func
 	for _, name := range optionalInterfaces {
 		declared := message.Obj().Pkg().Scope().Lookup(name)
-		if declared == nil { // the package uses an earlier release
+		if declared == nil { // go vet knows only a part of a package that is imported indirectly
 			continue
 		}
 		generic := declared.Type().(*types.Named)

@@ -52,19 +52,14 @@ func TestName(name string) string {
 }
 
 // Select reports whether the command that has started this program is for a case, and for which of its variants. If it is not, the
-// caller must not check the case.
+// caller must not check the case. Select ends the process if that command does not fit the library.
 func Select(c Case) (variant string, isWanted bool, err error) {
-	name := os.Getenv(CaseVariable)
-	isExact := name != ""
-	if !isExact { // an earlier release of the command gets the first case that fits
-		_, name, _ = SplitName(Wanted())
-		name = TestName(name)
+	if Command == nil || !slices.Contains(os.Environ(), ProtocolSetting()) {
+		return "", false, exitAfter(refuseCommand)
 	}
-	switch {
-	case slices.Contains(c.Names(), name):
+	name := os.Getenv(CaseVariable)
+	if slices.Contains(c.Names(), name) {
 		return strings.TrimPrefix(name, c.Name), true, nil
-	case !isExact:
-		return "", c.IsBelow(name), nil
 	}
 	return "", false, passOver(c)
 }

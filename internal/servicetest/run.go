@@ -1,24 +1,31 @@
 package servicetest
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 
+	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/sys/children"
 )
 
-// Wanted returns the test as the command line names it, or "" if the caulk command has not started this program.
-func Wanted() string {
-	var line []string
-	if json.Unmarshal([]byte(os.Getenv(CommandVariable)), &line) != nil || len(line) == 0 {
-		return ""
-	}
-	return line[0]
+// IsCommand reports whether the caulk command has started this program.
+func IsCommand() bool { return os.Getenv(CommandVariable) != "" }
+
+// ProtocolSetting returns the environment variable, as NAME=VALUE, that tells a test the source.Protocol of the command.
+func ProtocolSetting() string { return fmt.Sprint("CAULK_PROTOCOL=", source.Protocol) }
+
+// Run runs the command line of CommandVariable on a test that Select has chosen, and ends the process. It returns only with an error.
+func Run(test Test) error {
+	return exitAfter(func() int { return Command(test) })
 }
 
-// Run runs the command line of CommandVariable on a test, and ends the process. It returns only with an error.
-func Run(test Test) error {
+func refuseCommand() (status int) {
+	fmt.Fprintln(os.Stderr, "caulk:", source.OtherCommand())
+	return 2
+}
+
+// exitAfter ends the process with the status of a function, which the caulk command takes for its own.
+func exitAfter(run func() (status int)) error {
 	reached := os.Getenv(ReachedVariable)
 	if children.IsChild() { // the file is that of its parent
 		reached = os.DevNull
@@ -27,12 +34,7 @@ func Run(test Test) error {
 		return err
 	}
 	os.Stdout = stdout() //tidy:unordered it undoes passOver
-	status := 2
-	if Command != nil {
-		status = Command(test)
-	} else {
-		fmt.Fprintln(os.Stderr, "caulk: this command is older than the caulk in go.mod: install that version of github.com/caulk-go/caulk/cmd/caulk")
-	}
+	status := run()
 	if err := os.WriteFile(reached, nil, 0o600); err != nil {
 		return err
 	}

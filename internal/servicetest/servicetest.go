@@ -21,7 +21,7 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// The environment of the test. The command and the test can have different versions of caulk.
+// The environment of the test. It is a part of source.Protocol.
 const (
 	CommandVariable    = "CAULK_COMMAND"    // a JSON list: the name of the test, and the command line
 	InvocationVariable = "CAULK_INVOCATION" // how a shell runs the command again

@@ -32,24 +32,6 @@ func TestTestName(t *testing.T) {
 	}
 }
 
-func TestAnEarlierCommandGetsNoCaseAboveItsName(t *testing.T) {
-	t.Setenv(CommandVariable, `["./p.TestA/b c/broken"]`)
-	for _, c := range []struct {
-		Case
-		variant  string
-		isWanted bool
-	}{
-		{Case{Name: "TestA/b_c"}, "", false},
-		{Case{Name: "TestA/b_c", Variants: []string{"/broken"}}, "/broken", true},
-		{Case{Name: "TestA/b_c/broken/more"}, "", true},
-		{Case{Name: "TestA/b_c/broken#01"}, "", false},
-	} {
-		if variant, isWanted, err := Select(c.Case); variant != c.variant || isWanted != c.isWanted || err != nil {
-			t.Errorf("%v: got %q, %t, %v", c.Case, variant, isWanted, err)
-		}
-	}
-}
-
 func TestNoParameterMakesAgentsAService(t *testing.T) {
 	const name = "./pay.TestPay"
 	faults, restarts := map[string]int{Crashes: 1, Timeouts: 0, Cancels: 0}, map[string]int{"restarts": 1}

@@ -15,6 +15,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/caulk-go/caulk/cli"
+	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/internal/show/viewer"
 	"github.com/caulk-go/caulk/model"
@@ -73,6 +74,7 @@ func shopCommand(t *testing.T, args ...string) *exec.Cmd {
 	cmd := shop(t)
 	line := `["./browser.TestShop", "caulk", "` + strings.Join(args, `", "`) + `", "--algo", "./browser.TestShop"]`
 	cmd.Env = append(cmd.Env, cli.TestCommand+"="+line, cli.TestReached+"="+filepath.Join(t.TempDir(), "reached"))
+	cmd.Env = append(cmd.Env, servicetest.ProtocolSetting(), servicetest.CaseVariable+"=TestShop")
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	return cmd
 }

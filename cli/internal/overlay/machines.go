@@ -1,11 +1,5 @@
 package overlay
 
-// onMachine begins a function with statements for a goroutine of a bubble that has clocks. An older caulk sets none, and would
-// refuse the calls that these edits pass on.
-func onMachine(statements string) string {
-	return `${0} if caulk.CaulkOnMachine() { ` + statements + ` };`
-}
-
 // machineEdits give each node a wall clock and a monotonic one, and take the system calls that bypass syscall.Syscall:
 // added/machines.go.txt.
 var machineEdits = []edit{
@@ -21,10 +15,10 @@ var machineEdits = []edit{
 	{"syscall/zsyscall_linux_amd64.go", `rawSyscallNoError(\(SYS_(GETP?PID|GETTID|UMASK),)`, 4, `caulkNoError${1}`},
 	{"syscall/zsyscall_linux_arm64.go", `rawSyscallNoError(\(SYS_(GETP?PID|GETTID|UMASK),)`, 4, `caulkNoError${1}`},
 	{"syscall/syscall_linux.go", `(?m)^func rawSyscallNoError\(.*`, 1, `${0}; func caulkNoError(trap, a1, a2, a3 uintptr) (r1, r2 uintptr) { ` +
-		`if caulk.CaulkOnMachine() { return caulk.CaulkSyscall(trap, a1, a2, a3, 0, 0, 0) }; return rawSyscallNoError(trap, a1, a2, a3) }`},
-	{"internal/syscall/unix/fcntl_unix.go", header(``, `Fcntl`), 1, onMachine(
+		`if caulk.CaulkSimulates() { return caulk.CaulkSyscall(trap, a1, a2, a3, 0, 0, 0) }; return rawSyscallNoError(trap, a1, a2, a3) }`},
+	{"internal/syscall/unix/fcntl_unix.go", header(``, `Fcntl`), 1, simulated(
 		`r, e := caulk.CaulkSyscall(caulk.CaulkFcntl, uintptr(fd), uintptr(cmd), uintptr(arg), 0, 0, 0); if e != 0 { return -1, syscall.Errno(e) }; return int(r), nil`)},
-	{"syscall/exec_unix.go", header(``, `forkExec`), 1, onMachine(`caulk.CaulkUnsupported("a child process")`)},
+	{"syscall/exec_unix.go", header(``, `forkExec`), 1, simulated(`caulk.CaulkUnsupported("a child process")`)},
 	{"syscall/asm_linux_amd64.s", `TEXT ·gettimeofday`, 1, `TEXT ·realGettimeofday`},
 	{"syscall/syscall_linux_amd64.go", `func gettimeofday`, 1, `func realGettimeofday`},
 

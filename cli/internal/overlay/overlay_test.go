@@ -3,6 +3,7 @@ package overlay
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"go/parser"
 	"go/token"
 	"go/version"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/longtest"
 )
 
@@ -41,6 +43,22 @@ func replacements(t *testing.T, o Overlay) map[string]string {
 		t.Fatal(err)
 	}
 	return overlay.Replace
+}
+
+// A library that expects another variant could miss executions, and still say "holds".
+func TestProtocolRisesWithEachChange(t *testing.T) {
+	const recorded = "protocol 2 has the variant b1833c886eb850d4"
+	files := map[string][]byte{"edits": fmt.Append(nil, commonEdits(), releases)}
+	for name, file := range added {
+		text, _ := sources.ReadFile(file)
+		files[name] = bytes.ReplaceAll(text, []byte("\r"), nil)
+	}
+	if got := fmt.Sprintf("protocol %d has the variant %s", source.Protocol, digest("", files)); got != recorded {
+		t.Errorf("%s, but %q is recorded: raise source.Protocol unless only comments have changed, and record the new text", got, recorded)
+	}
+	if want := fmt.Sprintf("CaulkVersion() int { return %d }", source.Protocol); !bytes.Contains(files["runtime/caulk.go"], []byte(want)) {
+		t.Errorf("added/runtime.go.txt lacks %s", want)
+	}
 }
 
 // Stack traces and debuggers show the original files, so their lines must stay where they are.

@@ -1,13 +1,12 @@
 package overlay
 
 // unseen makes the operations of a function no events on a node.
-const unseen = `${0} if caulk.CaulkInProcess() { var f *caulk.Frames; defer f.CaulkQuiet(f.CaulkQuiet(true)) };`
+const unseen = `${0} if caulk.CaulkOnNode() { var f *caulk.Frames; defer f.CaulkQuiet(f.CaulkQuiet(true)) };`
 
 // inProcess begins a function of package runtime with statements for a goroutine of a node.
-func inProcess(statements string) string { return `${0} if CaulkInProcess() { ` + statements + ` };` }
+func inProcess(statements string) string { return `${0} if CaulkOnNode() { ` + statements + ` };` }
 
-// processEdits make the nodes of a driven bubble more like processes: added/processes.go.txt. They change nothing unless the driver
-// asks for it, which an older caulk does not.
+// processEdits make the nodes of a driven bubble more like processes: added/processes.go.txt.
 var processEdits = []edit{
 	// The garbage collector decides nothing.
 	{"runtime/mgc.go", header(``, `GC`), 1, inProcess(`caulkCollect(); return`)},

@@ -7,10 +7,10 @@ import (
 
 func TestTheUsersFlagsAreKept(t *testing.T) {
 	for given, want := range map[string][]string{
-		"":                          {"-tags=caulk", "-ldflags=-s"},
-		"-tags=a -tags=b,c":         {"-tags=caulk,b,c", "-ldflags=-s"},
-		"'-ldflags=-X main.v=1'":    {"-tags=caulk", "-ldflags=-s", "-ldflags=-X main.v=1 -s"},
-		"-ldflags=./other=-X=a.b=c": {"-tags=caulk", "-ldflags=-s", "-ldflags=./other=-X=a.b=c -s"},
+		"":                          {"-ldflags=-s"},
+		"-tags=a -tags=b,c":         {"-ldflags=-s"},
+		"'-ldflags=-X main.v=1'":    {"-ldflags=-s", "-ldflags=-X main.v=1 -s"},
+		"-ldflags=./other=-X=a.b=c": {"-ldflags=-s", "-ldflags=./other=-X=a.b=c -s"},
 	} {
 		if got := extendUserFlags(given); !slices.Equal(got, want) {
 			t.Errorf("GOFLAGS=%s gives %q, want %q", given, got, want)

@@ -15,6 +15,5 @@ const Fcntl = 1 << 21
 
 var setsClocks, _ = any((*runtime.Frames)(nil)).(interface{ CaulkSetClocks(Clocks) })
 
-// SetClocks sets the clocks of the caller's bubble. With TakeSyscalls, its hook then also gets the calls that bypass
-// syscall.Syscall: Fcntl, getpid, getppid, gettid, umask and gettimeofday. A child process is "unsupported".
+// SetClocks sets the clocks of the caller's bubble.
 func SetClocks(c Clocks) { setsClocks.CaulkSetClocks(c) }

@@ -1,9 +1,10 @@
 package bubble
 
 import (
-	"errors"
 	"runtime"
 	"unsafe"
+
+	"github.com/caulk-go/caulk/internal/harness/source"
 )
 
 // Under caulk check, the standard library is a variant that reports operations to a hook. cli/internal/overlay has the edits.
@@ -22,6 +23,7 @@ type Event = struct {
 
 // Hook is called in the goroutine of an event, and can block it. What it does itself is no event. It returns the result of a
 // choice and true, or false for a fixed choice. For a panic or an exit, true ends the goroutine instead of the program.
+// The event "foreign" comes before a goroutine uses a channel or a sync.Cond of another bubble, which would end the program too.
 type Hook = func(Event) (uint64, bool)
 
 // variant is what the variant of package runtime adds to one of its types.
@@ -30,38 +32,29 @@ type variant interface {
 	CaulkQuiet(quiet bool) (was bool)
 	CaulkGoroutine() (id uint64, inBubble int)
 	CaulkWaits(g unsafe.Pointer, id uint64) (reason string, alive bool)
+	CaulkProcessors(n int)
+	CaulkStack(pcs []uintptr) int
 }
 
 var controls, _ = any((*runtime.Frames)(nil)).(variant)
 
-// Controllable reports whether the program was built by caulk check.
+// Controllable reports whether the program was built by caulk check. It returns an error if that command does not fit the library.
 func Controllable() (bool, error) {
-	const version = 1
 	v, ok := any((*runtime.Frames)(nil)).(interface{ CaulkVersion() int })
-	if ok && (v.CaulkVersion() != version || controls == nil) {
-		return false, errors.New("this caulk check does not fit the version of caulk in go.mod: install the command in that version")
+	if ok && v.CaulkVersion() != source.Protocol {
+		return false, source.OtherCommand()
 	}
 	return ok, nil
 }
 
-// ReportsForeign reports whether the hook gets the event "foreign" before a goroutine uses a channel or a sync.Cond of another
-// bubble. That ends the program, unless the hook ends the goroutine.
-func ReportsForeign() bool {
-	_, ok := controls.(interface{ CaulkReportsForeign() })
-	return ok
-}
-
-// processorSetter is implemented by the variants of package runtime that can pretend a number of processors.
-type processorSetter interface{ CaulkProcessors(n int) }
-
-// CanSetProcessors reports whether SetProcessors can be used.
-func CanSetProcessors() bool {
-	_, ok := controls.(processorSetter)
-	return ok
+// UnderCheck reports whether the program was built by caulk check, even by one that Controllable refuses.
+func UnderCheck() bool {
+	controllable, err := Controllable()
+	return controllable || err != nil
 }
 
 // SetProcessors makes runtime.GOMAXPROCS and runtime.NumCPU return n in the caller's bubble. Its goroutines still run one at a time.
-func SetProcessors(n int) { controls.(processorSetter).CaulkProcessors(n) }
+func SetProcessors(n int) { controls.CaulkProcessors(n) }
 
 // Control makes a hook see the events of the caller's bubble. In it, a goroutine that waits for a mutex does not stop the clock.
 // It and the following functions can be used only if the program is Controllable.

@@ -10,7 +10,7 @@ import (
 )
 
 // In a driven bubble, all goroutines but one belong to nodes. They run only when that one, the driver, says so, and time passes
-// only then. Everything in this file needs a program that CanDrive, and one processor.
+// only then. Everything in this file needs a program that is Controllable, and one processor.
 
 // Node is a group of goroutines. A goroutine belongs to the node of the one that has started it, or has made its timer.
 type Node = struct {
@@ -38,9 +38,6 @@ type driver interface {
 }
 
 var drives, _ = any((*runtime.Frames)(nil)).(driver)
-
-// CanDrive reports whether the program was built by a caulk check that knows nodes.
-func CanDrive() bool { return drives != nil && setsClocks != nil && runsProcesses != nil }
 
 // Drive calls a function as the driver of a new bubble. It must Kill all nodes before it returns. crypto/rand follows the seed
 // meanwhile, and every sync.Pool starts empty and forgets nothing.

@@ -41,7 +41,7 @@ func (all *Callers) OfRange(e *Event) *Caller {
 		all.isHidden = map[[12]uintptr]bool{}
 		all.byStack = map[deepStack]*Caller{}
 	}
-	n := readStack(all.stack[:])
+	n := controls.CaulkStack(all.stack[:]) // it follows the frame pointers, which is far faster than runtime.Callers
 	clear(all.stack[n:])
 	c := all.byStack[all.stack]
 	if c == nil {
@@ -50,20 +50,6 @@ func (all *Callers) OfRange(e *Event) *Caller {
 		all.isHidden[e.Stack] = c == nil
 	}
 	return c
-}
-
-// stacks is nil if caulk check is older than indirect ranges.
-var stacks, _ = controls.(interface{ CaulkStack([]uintptr) int })
-
-// KnowsUnsortedJSON reports whether caulk check tells the unsorted ranges of encoding/json/v2 from the sorted ones.
-func KnowsUnsortedJSON() bool { return stacks != nil }
-
-// readStack is like runtime.Callers. If it can, it follows the frame pointers, which is far faster.
-func readStack(pcs []uintptr) int {
-	if stacks != nil {
-		return stacks.CaulkStack(pcs)
-	}
-	return runtime.Callers(1, pcs)
 }
 
 // framesOfRange returns the frames of a hook's stack from package reflect on, without those of the runtime.

@@ -17,12 +17,6 @@ type Network = interface {
 	// Fake returns what is at an address, or nil. If it is an http.RoundTripper, every http.Transport gives it the requests
 	// for that address.
 	Fake(address string) any
-}
-
-// Router is a Network that leaves some dials to real sockets. It is a separate interface, because the caulk check of every
-// release must recognize Network.
-type Router interface {
-	Network
 
 	// Route reports whether a real socket may connect to an address, and returns the address to use. If not, Dial or Refuse is
 	// called. A dial calls Route before and after it resolves a name. The address is empty for a socket of datagrams that does
@@ -35,17 +29,8 @@ type interceptor interface{ CaulkIntercept(*func() Network) }
 
 var intercepts, _ = any((*net.Dialer)(nil)).(interceptor)
 
-// CanIntercept reports whether the program was built by a caulk check that knows Networks.
-func CanIntercept() bool { return intercepts != nil }
-
-// CanRoute reports whether the program was built by a caulk check that knows Routers.
-func CanRoute() bool {
-	_, ok := intercepts.(interface{ CaulkRoutes() })
-	return ok
-}
-
 // Intercept makes package net ask a function for the Network of its caller, which is nil for the real one. A nil function ends
-// that. Intercept does nothing unless the program CanIntercept.
+// that. Intercept does nothing without caulk check.
 func Intercept(networkOf func() Network) {
 	switch {
 	case intercepts == nil:

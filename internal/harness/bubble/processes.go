@@ -29,6 +29,7 @@ const Shallow = 5
 // processRunner is what cli/internal/overlay/added/processes.go.txt adds.
 type processRunner interface {
 	CaulkRunProcesses(Processes, func())
+	CaulkShareUUIDs()
 	CaulkDeepen(*Event)
 	CaulkLiveHeap() uint64
 	CaulkInitTasks() [][]uintptr
@@ -42,11 +43,7 @@ var runsProcesses, _ = any((*runtime.Frames)(nil)).(processRunner)
 func RunProcesses(p Processes, run func()) { runsProcesses.CaulkRunProcesses(p, run) }
 
 // ShareUUIDs gives the nodes of the caller's bubble one state of uuid.NewV7, even if they have their own variables.
-func ShareUUIDs() {
-	if v, ok := controls.(interface{ CaulkShareUUIDs() }); ok {
-		v.CaulkShareUUIDs()
-	}
-}
+func ShareUUIDs() { runsProcesses.CaulkShareUUIDs() }
 
 // Deepen completes the stack of the event that Processes.Hook is handling.
 func Deepen(e *Event) { runsProcesses.CaulkDeepen(e) }

@@ -23,7 +23,7 @@ type TestUse = struct {
 	DefersSubtest bool
 }
 
-// testWatcher is what cli/internal/overlay/added/subtests.go.txt adds. An older caulk check lacks it.
+// testWatcher is what cli/internal/overlay/added/subtests.go.txt adds.
 type testWatcher interface {
 	CaulkAdopt(g unsafe.Pointer)
 	CaulkTakeUse() TestUse
@@ -34,17 +34,10 @@ var watchesTests, _ = any((*testing.T)(nil)).(testWatcher)
 // Adopt calls a function outside of the driven bubble, and counts its use of package testing as
 // that of a node. Only one goroutine can be in it at a time.
 func Adopt(f func()) {
-	if watchesTests != nil {
-		watchesTests.CaulkAdopt(drives.CaulkSelf())
-		defer watchesTests.CaulkAdopt(nil)
-	}
+	watchesTests.CaulkAdopt(drives.CaulkSelf())
+	defer watchesTests.CaulkAdopt(nil)
 	f()
 }
 
 // TakeTestUse returns what has happened since its last call.
-func TakeTestUse() TestUse {
-	if watchesTests == nil {
-		return TestUse{}
-	}
-	return watchesTests.CaulkTakeUse()
-}
+func TakeTestUse() TestUse { return watchesTests.CaulkTakeUse() }

@@ -4,9 +4,11 @@ import "unsafe"
 
 // TakeSyscalls makes the system calls of the caller's bubble events, on Linux. None is made, unless its goroutine is Quiet: the
 // hook can answer a call, or make it. Packages net and os are unchanged above this seam. The bubble needs no driver for it.
+// The hook also gets the calls that bypass syscall.Syscall: Fcntl, getpid, getppid, gettid, umask and gettimeofday.
 //
 // There are two more kinds of event then. "syscall" has a value for SyscallOf. "unsupported" has the name of something that
-// cannot be passed to the hook, such as cgo, and really happens if the hook returns. Finalizers and cleanups are not set.
+// cannot be passed to the hook, such as cgo or a child process, and really happens if the hook returns.
+// Finalizers and cleanups are not set.
 func TakeSyscalls() { drives.CaulkTakeSyscalls() }
 
 type syscallValue = struct {

@@ -1,8 +1,7 @@
 // Package nocgo lets a test of a cluster that calls C ask caulk check to run it again without cgo.
 //
 // caulk check names an empty file in an environment variable, and tests append to it. Each file has a new name, so go test never
-// reuses the cached result of a test that has written to one. The command and the library can be of different releases, so the
-// variables and the fields must stay.
+// reuses the cached result of a test that has written to one. The variables and the fields are a part of source.Protocol.
 package nocgo
 
 import (

@@ -14,8 +14,7 @@ import (
 // A command that repeats a test must build the same code. A program records its build tags, but not
 // -modfile or -mod. So the other flags come from the command line that has started the test.
 
-// flagsVariable has the build flags of caulk check, one to a line. The command and the library can
-// be of different releases, so the name and the format must stay.
+// flagsVariable has the build flags of caulk check, one to a line. It is a part of Protocol.
 const flagsVariable = "CAULK_BUILD_FLAGS"
 
 // FlagsSetting returns the environment variable, as NAME=VALUE, that tells tests the build flags
@@ -52,17 +51,16 @@ func GoFlags() string {
 	return strings.Join(flags, " ")
 }
 
-// buildTags returns the user's build tags, without the one that the caulk command adds.
+// buildTags returns the user's build tags.
 func buildTags() string {
-	var tags []string
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, s := range info.Settings {
 			if s.Key == "-tags" {
-				tags = strings.Split(s.Value, ",")
+				return s.Value
 			}
 		}
 	}
-	return strings.Join(slices.DeleteFunc(tags, func(tag string) bool { return tag == "caulk" }), ",")
+	return ""
 }
 
 // givenFlags returns the user's build flags other than -tags, each as one word.
@@ -92,8 +90,7 @@ func goTestArgs() []string {
 	if filepath.Base(words[0]) != "go" {
 		return nil
 	}
-	// A caulk check that is older than flagsVariable adds this one.
-	return slices.DeleteFunc(words[1:], func(word string) bool { return word == "-ldflags=-s=false" })
+	return words[1:]
 }
 
 // selectFlags returns the arguments of go test that change what a program does, each as one word.

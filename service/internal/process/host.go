@@ -52,7 +52,7 @@ type Host struct {
 	Limit     time.Duration     // the longest time for one step
 	Starts    int               // the number of processes so far
 
-	// ShowsProcessors lets new processes see several processors, if bubble.CanSetProcessors. Otherwise runtime.GOMAXPROCS returns 1.
+	// ShowsProcessors lets new processes see several processors, under caulk check. Otherwise runtime.GOMAXPROCS returns 1.
 	// A table is void when this changes.
 	ShowsProcessors bool
 

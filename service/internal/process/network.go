@@ -36,8 +36,6 @@ func Listen(t testing.TB, f *fake.Fake, server any, dial func(ctx context.Contex
 		panic(Misuse("asks for the address of " + f.Name + ", which is not among the Fakes of the test"))
 	case p.host.Control == nil:
 		panic(Misuse("asks for the address of " + f.Name + ", which needs `caulk check` in place of `go test`"))
-	case !bubble.CanIntercept():
-		panic(Misuse("asks for the address of " + f.Name + ", which needs a newer caulk check: install the command in the version of go.mod"))
 	}
 	// The address is the same in every run, because paths can contain it. It needs no lookup, and as one of loopback, no proxy.
 	ip := netip.AddrFrom4([4]byte{127, 99, byte((index + 1) >> 8), byte(index + 1)})
@@ -48,10 +46,8 @@ func Listen(t testing.TB, f *fake.Fake, server any, dial func(ctx context.Contex
 	return address.String()
 }
 
-// network implements bubble.Router for the current process of a host.
+// network implements bubble.Network for the current process of a host.
 type network struct{ host *Host }
-
-var _ bubble.Router = network{}
 
 func (n network) ofCaller() bubble.Network {
 	if !bubble.Inside() {
@@ -90,11 +86,8 @@ func (n network) Dial(ctx context.Context, network, address string) (net.Conn, e
 
 func (n network) Refuse(network, address string) error {
 	cure := "give its client a fake, or the address of one; if it only sends there, add the address to Test.Dials; " + bubble.ServerAdvice
-	switch _, found := n.find(address); {
-	case found:
+	if _, found := n.find(address); found {
 		cure = "only net.Dial and Dialer.DialContext reach a fake, with tcp"
-	case !bubble.CanRoute():
-		cure = "give its client a fake; UDP and Test.Dials need a newer caulk check, so install the command in the version of go.mod"
 	}
 	err := fmt.Errorf("the service dials %s %q on the real network%s: %s", network, address, bubble.Line(), cure)
 	n.host.Refuse(err)

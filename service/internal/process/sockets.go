@@ -17,7 +17,7 @@ import (
 // bubble refuses the wait for it. But an answer that has already arrived needs no wait, so a stream connects only to what the
 // test itself has set up or has permitted, and the verdict names every socket.
 
-// Route implements bubble.Router.
+// Route implements bubble.Network.
 func (n network) Route(network, address string) (to string, isPermitted bool) {
 	defer bubble.Quiet(bubble.Quiet(true))
 	if _, isFake := n.find(address); isFake {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/fake"
@@ -129,7 +128,6 @@ func uncontrolled(t *setup.Test, r *Verdict) remarks {
 		{seen.LongLoop, fmt.Sprintf("goroutine switches and random choices in a loop after its first %d turns, or %d if it sleeps", schedule.MaxVisits, schedule.MaxTimes)},
 		{seen.LargeMap, fmt.Sprintf("most orders of a range over a map with more than %d keys", schedule.AllOrders)},
 		{seen.IndirectRanges, "some orders in which reflect, encoding/gob or encoding/json/v2 visits a map (sort its keys, encode a sorted slice, or use json.Deterministic)"},
-		{!bubble.KnowsUnsortedJSON(), "the order in which encoding/json/v2 writes a map, because this caulk check is older than the caulk in go.mod (install the command in that version)"},
 		{seen.LargeRange, fmt.Sprintf("random numbers between the ends of a range of more than %d numbers", schedule.AllNumbers)},
 		{seen.Timers, "other orders of timers that fire at the same instant"},
 	}
