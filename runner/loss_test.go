@@ -234,7 +234,7 @@ func TestUnconfirmedPeersAreNamed(t *testing.T) {
 	})
 }
 
-// An earlier release removes the roster from the record of a Storage.
+// The record in a Storage has no roster if v0.1.3 has written it last.
 func TestADowngradeIsNoLoss(t *testing.T) {
 	inRack(t, storeSystem(t), func(r *rack) {
 		r.put(3, "k", "v")

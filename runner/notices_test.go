@@ -328,7 +328,7 @@ func TestNoticesWithOtherPeers(t *testing.T) {
 		d.send("a", 1, 2)
 		d.expect(2, "a", "")
 	})
-	inDepot(t, "a peer that answers no heartbeat, as in earlier releases", func(d *depot, sys *model.System) {
+	inDepot(t, "a peer without the method, whose answers to heartbeats are lost", func(d *depot, sys *model.System) {
 		sys.Crash = model.IDs(2)
 		d.isMute.Store(true)
 		d.start(1)

@@ -77,7 +77,7 @@ func TestAnOperatorSeesAStall(t *testing.T) {
 	})
 }
 
-// A master of an earlier release ignores forwarded commands. Its messages must not put off the follower's timeout.
+// A master without the parameter forward ignores forwarded commands. Its messages must not put off the follower's timeout.
 func TestABusyMasterThatTakesNoCommands(t *testing.T) {
 	longtest.RequireOrRace(t)
 	t.Parallel()
@@ -102,8 +102,8 @@ func TestABusyMasterThatTakesNoCommands(t *testing.T) {
 	})
 }
 
-// The store does not wait for a timeout if its master is of an earlier release.
-func TestNoForwardToAnOldMaster(t *testing.T) {
+// The store does not wait for a timeout if its master lacks the parameter forward.
+func TestNoForwardToAPlainMaster(t *testing.T) {
 	withEachStore(t, func(r *rack) {
 		plain, err := r.machine.Sys.WithLocalParams(nil)
 		if err != nil {

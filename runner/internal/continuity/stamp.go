@@ -88,7 +88,7 @@ func (s Stamp) descendsFrom(earlier Stamp) bool {
 		return true
 	}
 	isSameFolder := s.Folder == earlier.Folder && s.Override >= earlier.Override
-	// An earlier release drops the identity from a Storage of the user, so the same record can get a second one.
+	// Up to v0.1.3, a write has dropped the identity from a Storage of the user, so the same record can have a second one.
 	isRenamed := s.Folder != earlier.Folder && s.Adopted > earlier.Incarnation
 	isLater := s.Incarnation > earlier.Incarnation && !s.Resumed.isBefore(earlier.Durable)
 	return (isSameFolder || isRenamed) && isLater

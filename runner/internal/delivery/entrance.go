@@ -1,8 +1,8 @@
 package delivery
 
-// Over HTTP, an empty 200 comes from a user's server that has called Node.Receive, from a port
-// before v0.1.4, or from a proxy without a route. The sender follows it with a probe, which is an
-// invalid packet. This table says when the empty 200 confirms the packet:
+// Over HTTP, an empty 200 comes from a user's server that has called Node.Receive, or from a proxy
+// without a route. The sender follows it with a probe, which is an invalid packet. This table says
+// when the empty 200 confirms the packet:
 //
 //	way \ probe   RefusedByCaulk   Refused      Accepted or NotFound   Unclear
 //	Port          if repeated      never; ask   never; ask             never; ask
@@ -22,7 +22,7 @@ type Way int
 
 // A way holds for one run of the peer.
 const (
-	Unknown Way = iota // the peer has said nothing, or runs a release up to v0.1.9
+	Unknown Way = iota // the peer has shown no port, and has answered no question
 	Port               // its packets say that it has a port, or its port has responded
 	Server             // it has answered a question
 )
@@ -30,7 +30,7 @@ const (
 // Probe is the result of a probe.
 type Probe int
 
-// A proxy without a route can give all results but the last. No port since v0.1.9 gives the last.
+// A proxy without a route can give all results but the last. No port gives the last.
 const (
 	Unclear        Probe = iota // such as a timeout
 	Accepted                    // the status 200

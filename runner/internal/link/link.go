@@ -308,10 +308,6 @@ func (l *link) fill() (p *packet, wait time.Duration) {
 		p.messages = append(p.messages, l.take(0))
 		size += m.Size() + maxNumbers
 	}
-	if l.n.c.Roster.IsOld(l.to) {
-		l.n.DropAnswers(len(l.answers.waiting), "its client can be at a node of an earlier caulk: upgrade that node")
-		l.answers = queue[wire.Message]{}
-	}
 	for len(l.answers.waiting) > 0 && hasRoom(l.answers.waiting[0]) {
 		size += l.answers.waiting[0].Size() + maxNumbers
 		p.answers = append(p.answers, l.answers.take(0))
@@ -337,7 +333,7 @@ func (l *link) encode(p *packet) []byte {
 	h.Question, h.Answer = l.entrance.Question, l.echo
 	head := wire.Head{From: l.n.c.Self, Incarnation: incarnation, Number: s.Number, Link: h}
 	needsLinkHead := h.Question != 0 || h.Answer != 0 || l.getsHeartbeats()
-	if needsLinkHead || !l.n.c.Roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
+	if needsLinkHead || !l.n.c.Roster.IsOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer gets a port
 		head.Stamps = l.n.c.Roster.Tell(l.to)
 	}
 	return l.codec.Encode(head, slices.Concat(p.messages, p.answers)...)
@@ -361,7 +357,7 @@ func (l *link) sent(p *packet, err error) (isDone bool) {
 	l.failing, l.connected = err != nil, err == nil
 	canBeSmaller := len(p.messages)+len(p.answers) > 1 && !l.numbers.IsRepeat
 	if err != nil {
-		// Answers are sent only once: they soon come too late, and a node of an earlier release refuses them for ever.
+		// Answers are sent only once, because they soon come too late.
 		l.n.DropAnswers(len(p.answers), "the node of its client cannot be reached")
 		p.answers = nil
 	}

@@ -20,13 +20,12 @@ import (
 // quietTime is how long no message must pass before a running node stores a seal. A seal costs two syncs.
 const quietTime = time.Second
 
-// numbersFormat precedes a queueSeal that has only the numbers of the received packets. It is no
-// JSON, so v0.1.6 does not take these for a seal.
+// numbersFormat precedes a queueSeal that has only the numbers of the received packets.
 const numbersFormat = "caulk/received/v1"
 
 // queueSeal contains the queues of a node. It is stored as JSON, after the roster.
 type queueSeal struct {
-	Incarnation int                     `json:"incarnation"`       // an earlier release can keep the seal while it runs
+	Incarnation int                     `json:"incarnation"`       // v0.1.5 and earlier releases have left a seal in the data while they ran
 	Meaning     string                  `json:"meaning,omitempty"` // of the bodies
 	Peers       map[model.ID]sealedPeer `json:"peers"`
 

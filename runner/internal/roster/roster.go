@@ -45,7 +45,7 @@ type Accusation struct {
 
 // contact is what a process remembers of the last packets of a peer.
 type contact struct {
-	isOld    bool      // the peer runs a release without stamps
+	isOld    bool      // see IsOld
 	hasMet   bool      // it has accepted the stamp of this process
 	disputed time.Time // when the two last disagreed; zero if they have agreed since
 	accused  time.Time // the same for an accusation that makes this node wait
@@ -107,7 +107,8 @@ func (r *Roster) RunOf(peer model.ID) int {
 	return r.stamps[peer-1].Run
 }
 
-// IsOld reports whether a peer runs a release without stamps.
+// IsOld reports whether the last word from a peer had no stamps. That is so behind a user's server,
+// whose responses are empty. Over HTTP, such a peer gets bare packets: see wire.Head.
 func (r *Roster) IsOld(peer model.ID) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

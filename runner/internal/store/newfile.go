@@ -14,8 +14,7 @@ import (
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 )
 
-// bbolt locks a file, and not its name. That lock is all that earlier releases know, and these rules
-// make it enough:
+// bbolt locks a file, and not its name. These rules make that lock enough:
 //
 //   - A new file is written as a draft, with a name that no other process uses.
 //   - A draft takes the name only if that is free, or if this process has locked the file with it.

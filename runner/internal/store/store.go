@@ -41,7 +41,7 @@ type Store struct {
 }
 
 // rosterFormat names a stored roster: it is a key in the file of the default storage, and otherwise
-// a field in the header of a record. Earlier releases ignore both.
+// a field in the header of a record.
 const rosterFormat = "caulk/roster/v1"
 
 // Open reads the record. Without a Storage, it uses a file in a folder, unless that is "".

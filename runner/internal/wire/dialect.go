@@ -8,7 +8,7 @@ import (
 )
 
 // Dialect says how a node with a version writes its messages. It is in each packet, so nodes
-// negotiate nothing. Earlier releases ignore it. A node without a version has the zero value.
+// negotiate nothing. A node without a version has the zero value.
 type Dialect struct {
 	Version int             `json:"agent_version,omitempty"`
 	Schema  json.RawMessage `json:"message_schema,omitempty"`

@@ -57,7 +57,7 @@ func numbersOf(s *continuity.Stamp) []*int {
 	return []*int{&s.Folder, &s.Adopted, &s.Override, &s.Run, &s.Incarnation, &s.Resumed.Incarnation, &s.Resumed.Seq, &s.Durable.Incarnation, &s.Durable.Seq}
 }
 
-// AppendStamps puts the counts of wipes last, where v0.1.4 ignores them.
+// AppendStamps puts the counts of wipes last. The rosters that v0.1.4 has stored end before them.
 func AppendStamps(dst []byte, stamps ...continuity.Stamp) []byte {
 	for _, s := range stamps {
 		for _, number := range numbersOf(&s) {

@@ -21,8 +21,7 @@ type Identity struct {
 	Cluster string `json:"cluster,omitempty"`
 }
 
-// With the name of a cluster, packets and records have formats of their own, because earlier
-// releases would ignore the name. Without one, these releases can read them.
+// With the name of a cluster, packets and records have formats of their own.
 const (
 	PacketFormat      = "caulk/packet/v1"
 	NamedPacketFormat = "caulk/packet/v2"

@@ -9,14 +9,11 @@ import (
 )
 
 // The default transport sends a packet in pieces if it is too large for one request.
-// A piece consists of piecePrefix, which earlier releases refuse; the size of the packet and the
+// A piece consists of piecePrefix; the size of the packet and the
 // offset of the piece; the packet's head, after its length; and the data. So each piece is checked
 // like a packet, and says to which one it belongs.
 
-// PieceFormat is in piecePrefix, and in its rejection.
-const PieceFormat = "caulk/piece/v1"
-
-var piecePrefix = LengthAndJSON(Identity{Format: PieceFormat})
+var piecePrefix = LengthAndJSON(Identity{Format: "caulk/piece/v1"})
 
 // ErrMissingPiece makes the sender begin again.
 var ErrMissingPiece = errors.New("an earlier piece of the packet is missing")

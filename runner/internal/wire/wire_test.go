@@ -47,8 +47,8 @@ func FuzzDecode(f *testing.F) {
 		if err != nil {
 			return
 		}
-		first.Stamps, first.Version = nil, 0 // the version is that of the codec
-		if first.Link.IsKnown {
+		first.Version = 0 // it is that of the codec
+		if first.Stamps != nil {
 			first.Stamps = h.Stamps
 		}
 		second, again, err := c.Decode(c.Encode(first, messages...), anySender)
@@ -65,31 +65,43 @@ func FuzzLinkHead(f *testing.F) {
 	f.Add(LinkHead{Births: []int{1, 2, 3}, DisconnectAfter: 5, Listens: true, Connections: make([]breaks.Number, 3)}.Append(nil))
 	f.Add(LinkHead{HasPort: true, Question: 6, Answer: 7}.Append(nil))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		first := ReadLinkHead(append(stamps, text...), 3)
-		second := ReadLinkHead(first.Append(stamps), 3)
-		if first.IsKnown && !reflect.DeepEqual(first, second) {
+		first, ok := ReadLinkHead(append(stamps, text...), 3)
+		second, _ := ReadLinkHead(first.Append(stamps), 3)
+		if ok && !reflect.DeepEqual(first, second) {
 			t.Errorf("%+v becomes %+v", first, second)
 		}
 	})
 }
 
-func TestAHeadWithoutConnectionsIsAsInEarlierReleases(t *testing.T) {
+func TestAHeadLeavesOutItsEmptyTail(t *testing.T) {
 	h := LinkHead{Tick: 1, Previous: 2, Births: []int{3}, RetriedAt: 4, First: breaks.Position{Index: 5}}
 	if got := h.Append(nil); !bytes.Equal(got, []byte{1, 2, 0, 0, 0, 0, 0, 1, 3, 4}) {
 		t.Errorf("the head is %v", got)
 	}
 }
 
-// Earlier releases read a head up to its last connection, or up to a DisconnectAfter of 0.
-func TestTheEntranceFollowsWhatEarlierReleasesRead(t *testing.T) {
+func TestAPacketWithAShortHeadIsRefused(t *testing.T) {
+	c := testCodec()
+	stamps := AppendStamps(nil, continuity.Stamp{}, continuity.Stamp{})
+	whole := LinkHead{}.Append(stamps)
+	for size := 1; size <= len(whole); size++ {
+		packet := AppendNumbers(WithField(c.prefix, stampsField, whole[:size]), 2, 0, 1)
+		_, _, err := c.Decode(packet, anySender)
+		if errors.Is(err, errShortHead) != (size < len(whole)) {
+			t.Errorf("%d of %d bytes give %v", size, len(whole), err)
+		}
+	}
+}
+
+func TestTheEntranceFollowsTheConnections(t *testing.T) {
 	stamps := slices.Clip(AppendStamps(nil, continuity.Stamp{}, continuity.Stamp{}))
 	for _, c := range []struct {
 		head LinkHead
 		tail []byte
 	}{
-		{LinkHead{IsKnown: true, Tick: 1}, []byte{0, 1, 6, 7}},
-		{LinkHead{IsKnown: true, DisconnectAfter: 5}, []byte{1, 6, 7}},
-		{LinkHead{IsKnown: true, DisconnectAfter: 5, Connections: make([]breaks.Number, 3)}, []byte{1, 6, 7}},
+		{LinkHead{Tick: 1}, []byte{0, 1, 6, 7}},
+		{LinkHead{DisconnectAfter: 5}, []byte{1, 6, 7}},
+		{LinkHead{DisconnectAfter: 5, Connections: make([]breaks.Number, 3)}, []byte{1, 6, 7}},
 	} {
 		h := c.head
 		h.HasPort, h.Question, h.Answer = true, 6, 7
@@ -97,7 +109,7 @@ func TestTheEntranceFollowsWhatEarlierReleasesRead(t *testing.T) {
 		if !bytes.Equal(text, append(c.head.Append(stamps), c.tail...)) {
 			t.Errorf("%+v is encoded as %v", h, text)
 		}
-		if got := ReadLinkHead(text, 3); !reflect.DeepEqual(got, h) {
+		if got, _ := ReadLinkHead(text, 3); !reflect.DeepEqual(got, h) {
 			t.Errorf("%+v becomes %+v", h, got)
 		}
 	}
