@@ -3,10 +3,11 @@ package textfile
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
-	"strconv"
+	"slices"
 	"strings"
 )
 
@@ -49,39 +50,23 @@ func cure(text []byte) string {
 // LineOf returns the line of a value in a JSON text, counted from 1. The path to the value consists of keys, whose case does not
 // matter, and of indexes in lists. If the value is missing, the line is that of the last part of the path that exists.
 func LineOf(text []byte, path ...string) int {
-	d := json.NewDecoder(bytes.NewReader(text))
-	opening, _ := d.Token()
-	offset := d.InputOffset()
-	for _, part := range path {
-		if !seek(d, opening, part) {
+	d := tokensOf(text)
+	var offset int64
+	for found := 0; found <= len(path); {
+		if _, err := d.ReadToken(); err != nil {
 			break
 		}
-		opening, _ = d.Token()
-		offset = d.InputOffset()
+		if slices.EqualFunc(slices.Collect(d.StackPointer().Tokens()), path[:found], strings.EqualFold) {
+			offset = d.InputOffset()
+			found++
+		}
 	}
 	return lineBefore(text, offset)
 }
 
-// seek skips to a member of the object or list whose opening bracket a decoder has just read.
-func seek(d *json.Decoder, opening json.Token, member string) (found bool) {
-	isObject := opening == json.Delim('{')
-	if !isObject && opening != json.Delim('[') {
-		return false
-	}
-	for index := 0; d.More(); index++ {
-		name := strconv.Itoa(index)
-		if isObject {
-			key, _ := d.Token() // after an error, Decode fails, too
-			name, _ = key.(string)
-		}
-		if strings.EqualFold(name, member) {
-			return true
-		}
-		if d.Decode(new(json.RawMessage)) != nil {
-			break
-		}
-	}
-	return false
+// tokensOf returns a decoder that accepts what json.Unmarshal accepts.
+func tokensOf(text []byte) *jsontext.Decoder {
+	return jsontext.NewDecoder(bytes.NewBuffer(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 }
 
 // lineBefore returns the line of the byte before an offset. Lines can end in LF, CR LF or CR.

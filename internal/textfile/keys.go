@@ -84,8 +84,9 @@ func keyMistake(err error) (mistake string, offset int64) {
 
 // withoutMember returns a JSON text without the member of an object that begins at an offset, or nil if that member is invalid.
 func withoutMember(text []byte, begin int) []byte {
-	_, value, _ := bytes.Cut(text[endOfString(text, begin):], []byte(":"))
-	d := jsontext.NewDecoder(bytes.NewBuffer(value), jsonv1.DefaultOptionsV1())
+	key, _ := tokensOf(text[begin:]).ReadValue() // the error has named it, so it is valid
+	_, value, _ := bytes.Cut(text[begin+len(key):], []byte(":"))
+	d := tokensOf(value)
 	if d.SkipValue() != nil {
 		return nil
 	}

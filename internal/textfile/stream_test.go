@@ -27,7 +27,11 @@ func (e *endless) Read(b []byte) (int, error) {
 func repeating(text string) *endless { return &endless{text: strings.Repeat(text, 1<<12)} }
 
 func TestAnEndlessStreamIsRefusedEarlyIfItIsNoJSON(t *testing.T) {
-	for text, want := range map[string]string{"y\n": "it is not JSON: line 1", "{}\n": "it is not JSON: line 2", "[": "it has more than"} {
+	for text, want := range map[string]string{
+		"y\n":  "it is not JSON: line 1",
+		"{}\n": "it is not JSON: line 2",
+		"[":    "it is not JSON: line 1: exceeded max depth",
+	} {
 		stream := repeating(text)
 		if _, err := ReadStream(stream, "", Report); err == nil || !strings.HasPrefix(err.Error(), want) || stream.read > shortStream {
 			t.Errorf("%q: after %d bytes, the error is %v, want %s", text, stream.read, err, want)
