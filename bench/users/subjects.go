@@ -1,7 +1,6 @@
 package main
 
 import (
-	"reflect"
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/bench/users/dbft"
@@ -47,10 +46,10 @@ func own(a model.Algorithm, p params) func() (model.System, error) {
 	}
 }
 
-// allowConcurrency sets a field that earlier releases do not have.
+// allowConcurrency lets the workers call the system's code, unless the flag -serial is set.
 func allowConcurrency(sys model.System) model.System {
-	if f := reflect.ValueOf(&sys).Elem().FieldByName("Concurrent"); f.IsValid() && !*serial {
-		f.Set(reflect.ValueOf(&sys).MethodByName("Code").Call(nil)[0])
+	if !*serial {
+		sys.AllowConcurrentCalls()
 	}
 	return sys
 }

@@ -48,7 +48,7 @@ func TestTablesNameWhatExists(t *testing.T) {
 	}
 }
 
-func TestwasLabel(t *testing.T) {
+func TestFormerLabels(t *testing.T) {
 	for _, tt := range []struct {
 		algo, today, former string
 		want                bool
