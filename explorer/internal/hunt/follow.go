@@ -35,7 +35,7 @@ func Follow(s *search.Search, script Script, shifts bool) error {
 			}
 		}
 		return nil
-	}, (*hunter).shortenPath)
+	})
 }
 
 // closeCycle looks for a fair cycle among the states of a path, if its script promises one.

@@ -61,7 +61,7 @@ func TestShortcutsAgreeWithThePlainWay(t *testing.T) {
 				h.Sys.Make(&p.State, moves[rng.IntN(len(moves))])
 			}
 			return nil
-		}, nil)
+		})
 		if err != nil {
 			t.Errorf("%s: %s", algorithm.Name, err)
 		}

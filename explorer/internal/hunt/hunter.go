@@ -42,7 +42,7 @@ type trail struct {
 func (t *trail) then(m global.Move) *trail { return &trail{t, m, t.start, t.length + 1} }
 
 // run searches with a function, which returns nil or search.ErrCut at its end, and shortens the paths that it has found.
-func run(s *search.Search, find func(h *hunter) error, shorten func(h *hunter, property int)) error {
+func run(s *search.Search, find func(h *hunter) error) error {
 	starts, err := s.Begin()
 	if err != nil {
 		return s.Finish(err)
@@ -60,7 +60,7 @@ func run(s *search.Search, find func(h *hunter) error, shorten func(h *hunter, p
 	failure := s.Sys.Caller.Watched(func() error {
 		for i := range s.Checker.Properties {
 			if p := &s.Checker.Properties[i]; p.Nearest != nil {
-				s.Pass(mostToShorten(s), func() { shorten(h, i) })
+				s.Pass(mostToShorten(s), func() { h.shortenPath(i) })
 			}
 		}
 		return nil

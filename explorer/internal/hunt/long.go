@@ -22,5 +22,5 @@ func Long(s *search.Search) error {
 				return err
 			}
 		}
-	}, (*hunter).shortenPath)
+	})
 }

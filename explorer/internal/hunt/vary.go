@@ -40,7 +40,7 @@ func Vary(s *search.Search, script Script, shifts bool) error {
 			}
 		}
 		return h.poll()
-	}, (*hunter).shortenPath)
+	})
 }
 
 // varier is the state of Vary.

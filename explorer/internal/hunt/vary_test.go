@@ -69,6 +69,7 @@ func (a auction) scriptOfWin(t *testing.T) Script {
 	const deliver = "" // a delivery has no action
 	actions := append(slices.Repeat([]string{"next"}, a.rounds-1), fmt.Sprint("bid ", a.price), deliver, deliver)
 	s := newSearch(t, a.system())
+	var script Script
 	err := run(s, func(h *hunter) error {
 		p := h.start(0)
 		for _, action := range actions {
@@ -83,12 +84,13 @@ func (a auction) scriptOfWin(t *testing.T) Script {
 			h.advance(p, moves[slices.IndexFunc(moves, isNext)], new(global.State))
 			h.visit(p)
 		}
+		script = ScriptOf(s, 0) // before run removes the needless rounds
 		return nil
-	}, func(*hunter, int) {}) // the needless rounds must stay
+	})
 	if err != nil || !s.Checker.Properties[0].Violated() {
 		t.Fatalf("the client does not win; the error is %v", err)
 	}
-	return ScriptOf(s, 0)
+	return script
 }
 
 func TestVaryFindsTheBugWhereFollowFails(t *testing.T) {

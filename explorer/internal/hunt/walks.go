@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"math/rand/v2"
-	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
@@ -33,7 +32,7 @@ func Random(s *search.Search) error {
 		}
 		h.Cut = &search.Cut{Name: search.IdleWalks, Limit: idleWalks}
 		return search.ErrCut
-	}, (*hunter).removeMoves)
+	})
 }
 
 // walks is the state of Random. A round is one walk.
@@ -95,9 +94,6 @@ func (w *walks) enter(p *position) (moves []global.Move, err error) {
 		return nil, err
 	}
 	moves, isTerminal, err := w.movesAt(p)
-	if w.Sys.Model.Network.Ordered() {
-		w.sortByQueue(moves)
-	}
 	if err != nil || isKnown {
 		return moves, err
 	}
@@ -108,15 +104,4 @@ func (w *walks) enter(p *position) (moves []global.Move, err error) {
 		w.judgeEnd(p)
 	}
 	return moves, w.poll()
-}
-
-// sortByQueue puts the moves with messages into the order of their queues.
-func (w *walks) sortByQueue(moves []global.Move) {
-	queueOf := func(m global.Move) int {
-		if m.Message < 0 {
-			return len(w.Sys.Queues)
-		}
-		return w.Sys.Messages[m.Message].Queue
-	}
-	slices.SortStableFunc(moves, func(a, b global.Move) int { return queueOf(a) - queueOf(b) })
 }
