@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures searches of models like those that users write, beside those of an earlier commit.
 #
-#   bench/users.sh                        beside the release 759d65e1: some minutes
+#   bench/users.sh                        beside the last release: some minutes
 #   BEFORE=main bench/users.sh -run txn   beside another commit
 #   bench/users.sh -h                     what else can be set
 set -euo pipefail
@@ -12,7 +12,8 @@ trap 'rm -rf "$dir"' EXIT
 
 # The earlier commit gets today's models.
 mkdir -p "$dir/source"
-git archive "${BEFORE:-759d65e1}" | tar -x -C "$dir/source"
+last=$(cat tools/release/gate/testdata/releases/*/interface/commit.txt)
+git archive "${BEFORE:-$last}" | tar -x -C "$dir/source"
 rm -rf "$dir/source/bench/users"
 cp -R bench/users "$dir/source/bench/"
 

@@ -1,6 +1,6 @@
 name: nightly
 
-# Each night, on request, and before a release, which is prepared on a branch such as release/v0.2.0.
+# Each night, on request, and before a release, which is prepared on a branch such as release/v0.3.0.
 on:
   schedule:
     - cron: "17 2 * * *"
@@ -28,7 +28,7 @@ jobs:
       matrix:
         part: ${{ fromJSON(needs.parts.outputs.names) }}
     runs-on: ubuntu-latest
-    timeout-minutes: 190
+    timeout-minutes: 130
     steps:
       - uses: actions/checkout@v7
         with:

@@ -11,7 +11,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"testing"
 
 	"golang.org/x/tools/go/packages"
 )
@@ -56,12 +55,8 @@ func (s subject) recordAPI(record string) {
 	s.t.Setenv("GOFLAGS", `-trimpath "-gcflags=all=-N -l -dwarf=false"`)
 	check(s.t, os.MkdirAll(filepath.Join(record, "api"), 0o755))
 	for _, dir := range s.modules() {
-		hasSameAPI := func(other string) bool {
-			known := filepath.Join(other, "api", apiFile(dir))
-			return exists(known) && s.apidiff(dir, known) == ""
-		}
 		file := filepath.Join(record, "api", apiFile(dir))
-		if !exists(file) && !slices.ContainsFunc(otherRecords(s.t, record), hasSameAPI) {
+		if !exists(file) {
 			whole := filepath.Join(s.dir, apiFile(dir))
 			s.apidiff(dir, "-w", whole)
 			check(s.t, os.WriteFile(file, s.withoutInternal(whole), 0o644))
@@ -89,16 +84,13 @@ func (s subject) withoutInternal(file string) []byte {
 func (s subject) apiChanges(record string) []string {
 	var changes []string
 	dirs := s.modules()
-	for _, file := range matches(s.t, record, "api/*.zip") {
+	for _, file := range glob(s.t, record, "api/*.zip") {
 		i := slices.IndexFunc(dirs, func(dir string) bool { return apiFile(dir) == filepath.Base(file) })
 		if i < 0 {
 			changes = append(changes, "the module of "+filepath.Base(file)+": removed")
 			continue
 		}
 		for _, line := range lines(s.apidiff(dirs[i], "-incompatible", file)) {
-			if isOnlyAlias(line) {
-				continue
-			}
 			line = strings.TrimPrefix(strings.TrimPrefix(line, "- "), "./")
 			changes = append(changes, strings.ReplaceAll(line, module+"/", ""))
 		}
@@ -106,32 +98,9 @@ func (s subject) apiChanges(record string) []string {
 	return changes
 }
 
-// isOnlyAlias reports whether a line of apidiff names one type twice. The records up to v0.1.9 were
-// made with a Go in which json.RawMessage was a type of its own. Since Go 1.27, it is an alias.
-func isOnlyAlias(line string) bool {
-	_, change, _ := strings.Cut(line, ": changed from ")
-	before, after, isChange := strings.Cut(change, " to ")
-	return isChange && before != after &&
-		strings.ReplaceAll(before, "encoding/json.RawMessage", "encoding/json/jsontext.Value") == after
-}
-
-func TestOnlyAnAliasIsNoChange(t *testing.T) {
-	for line, want := range map[string]bool{
-		"- T.F: changed from encoding/json.RawMessage to encoding/json/jsontext.Value":   true,
-		"- T.F: changed from encoding/json.RawMessage to []encoding/json/jsontext.Value": false,
-		"- T.F: changed from encoding/json.RawMessage to []byte":                         false,
-		"- T.F: changed from p.T to p.T":                                                 false,
-		"- T.F: removed":                                                                 false,
-	} {
-		if got := isOnlyAlias(line); got != want {
-			t.Errorf("%s: got %v, want %v", line, got, want)
-		}
-	}
-}
-
 // observeTypes returns what apidiff ignores in exported types: the JSON names of fields, of which
 // the samples of observeReports lack optional ones, and the members of aliases of internal types.
-func observeTypes(s subject, _ facts) facts {
+func observeTypes(s subject) facts {
 	var all []*packages.Package
 	for _, dir := range s.modules() {
 		loaded, err := packages.Load(&packages.Config{Dir: filepath.Join(s.source, dir), Mode: packages.NeedName | packages.NeedTypes}, "./...")

@@ -132,7 +132,7 @@ func (s subject) nodes(algorithm, timer string, flags ...string) []server {
 }
 
 // observeRoutes returns the status of requests to every route, and the fields of the answers.
-func observeRoutes(s subject, _ facts) facts {
+func observeRoutes(s subject) facts {
 	const position = `"Flags":"--algo mark2 --wipe 3","Start":0,"Path":[{"Label":"{Prepare;1->3;n=1}"},{"Label":"{Promise;3->1;n=1}"},{"Label":"{Accept;1->2;n=1}"},{"Label":"Wipe 3"}]`
 	found := s.serve().answers(
 		`GET /api/algorithms`,
@@ -163,7 +163,7 @@ func observeRoutes(s subject, _ facts) facts {
 var metricType = regexp.MustCompile(`(?m)^# TYPE (\w+) (\w+)$`)
 
 // observeMonitoring returns what a supervisor uses: the health, and the types of the metrics.
-func observeMonitoring(s subject, _ facts) facts {
+func observeMonitoring(s subject) facts {
 	node := s.node(s.sockets(), 0, "mark7", "1h")
 	found := node.answers("GET /healthz")
 	maps.Copy(found, s.node(s.sockets(), 0, "raft", "1h").answers("GET /readyz"))
@@ -194,7 +194,7 @@ func nodesAspect(name string, flags ...string) aspect {
 	return aspect{
 		name:    name,
 		store:   func(s subject) { storeNodes(s, flags) },
-		observe: func(s subject, _ facts) facts { return observeNodes(s, flags) },
+		observe: func(s subject) facts { return observeNodes(s, flags) },
 	}
 }
 
@@ -257,7 +257,7 @@ func observeStore(s subject, flags ...string) facts {
 }
 
 // observeLargeStore is observeStore for values that are too long for a fact.
-func observeLargeStore(s subject, _ facts) facts {
+func observeLargeStore(s subject) facts {
 	found := observeStore(s)
 	for question, value := range found {
 		found[question] = digest(value)

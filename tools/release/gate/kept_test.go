@@ -23,7 +23,7 @@ func keptAspect(name, pkg string, run func(s subject, args ...string) result) as
 			check(s.t, os.CopyFS(s.dir, os.DirFS(user.keptFolder())))
 			check(s.t, os.RemoveAll(user.keptFolder()))
 		},
-		observe: func(s subject, _ facts) facts {
+		observe: func(s subject) facts {
 			user := s.keptUser(pkg)
 			s.lend(user.keptFolder())
 			return s.keptFailures(run(user, "-vet=off", "-json", "."))
@@ -62,6 +62,24 @@ func (s subject) keptFailures(r result) facts {
 		if runs[test].action != "fail" || note == nil || note[1] != filepath.Base(file) || !strings.Contains(runs[test].output, ": "+property+": ") {
 			found[question] = refused + "the path does not lead to this violation"
 			s.t.Log(runs[test].output)
+		}
+	}
+	return found
+}
+
+// observeWords runs the values of -caulk.path that tests of testdata/kept/cluster have printed. Each
+// line of the file has a test, a value and the violated property.
+func observeWords(s subject) facts {
+	user := s.keptUser("cluster")
+	found := facts{}
+	for _, line := range lines(read(s.t, filepath.Join(s.dir, "words.txt"))) {
+		parts := strings.SplitN(line, " ", 3)
+		test, word, property := parts[0], parts[1], parts[2]
+		r := caulkCheck(user, "-vet=off", "-run", "^"+test+"$", ".", "-caulk.path="+word)
+		found[test] = "violates " + property
+		if r.status != statusViolated || !strings.Contains(r.stdout, ": "+property+": ") {
+			found[test] = r.refusal()
+			s.t.Log(r.stdout)
 		}
 	}
 	return found

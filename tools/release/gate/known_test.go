@@ -2,7 +2,6 @@ package gate
 
 import (
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -10,7 +9,7 @@ import (
 	"testing"
 )
 
-// The gate checks every record, so a record needs only what no other release has recorded.
+// The gate checks every record, so a record needs only the files that no other release has stored.
 
 // otherRecords returns the records of the other releases. The record unreleased is none of them, because it does not stay.
 func otherRecords(t *testing.T, record string) []string {
@@ -64,17 +63,6 @@ func contentDigest(t *testing.T, path string) string {
 	return digest(measurement.ReplaceAllString(read(t, path), ""))
 }
 
-// dropKnownFacts removes the facts that another release has recorded with the same answer. The aspect
-// must have no files: the same question is another one if it is asked about other files.
-func (a aspect) dropKnownFacts(t *testing.T, record string, found facts) {
-	for _, other := range otherRecords(t, record) {
-		for _, file := range matches(t, other, "facts/"+a.name+".txt") {
-			known := readFacts(t, file)
-			maps.DeleteFunc(found, func(question, answer string) bool { return known[question] == answer })
-		}
-	}
-}
-
 func TestOnlyWhatIsNewIsKept(t *testing.T) {
 	dir := t.TempDir()
 	for name, content := range map[string]string{
@@ -82,10 +70,8 @@ func TestOnlyWhatIsNewIsKept(t *testing.T) {
 		"new/list/same": "1", "new/list/changed": "2", "new/unit/same": "1", "new/unit/changed": "2", "new/equal/same": "1",
 		"new/list/added": "1", "unreleased/list/added": "1",
 		"old/list/timed": `{"seconds": 1.5, "states": 3}`, "new/list/timed": `{"seconds": 2e-3, "states": 3}`,
-		"old/facts/names.txt": "same => 1\nchanged => 1\n", "unreleased/facts/names.txt": "added => 1\n",
 	} {
-		check(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o755))
-		check(t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o644))
+		write(t, filepath.Join(dir, name), content)
 	}
 	record := filepath.Join(dir, "new")
 	for _, a := range []aspect{{name: "list", isList: true}, {name: "unit"}, {name: "equal"}} {
@@ -98,11 +84,5 @@ func TestOnlyWhatIsNewIsKept(t *testing.T) {
 	check(t, err)
 	if want := []string{"list/added", "list/changed", "unit/changed", "unit/same"}; !slices.Equal(left, want) {
 		t.Errorf("the files are %q, want %q", left, want)
-	}
-
-	found := facts{"same": "1", "changed": "2", "added": "1"}
-	aspect{name: "names"}.dropKnownFacts(t, record, found)
-	if want := (facts{"changed": "2", "added": "1"}); !maps.Equal(found, want) {
-		t.Errorf("the facts are %q, want %q", found, want)
 	}
 }

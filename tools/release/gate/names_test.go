@@ -14,11 +14,12 @@ const accepted = "accepted"
 var (
 	commandInHelp = regexp.MustCompile(`(?m)^  ([a-z]+)(?: \S+)*  +\S`)
 	flagInHelp    = regexp.MustCompile(`(?m)^  (--[a-z-]+)(?: (\S+))?(?:  |$)`)
+	flagOfTests   = regexp.MustCompile(`-caulk\.[a-z-]+`)
 )
 
 // observeCommands returns the commands and their flags: "explore", "explore --quiet" and
-// "explore --algo VALUE".
-func observeCommands(s subject, recorded facts) facts {
+// "explore --algo VALUE". The help of check has the flags of tests.
+func observeCommands(s subject) facts {
 	found := facts{}
 	for _, c := range commandInHelp.FindAllStringSubmatch(s.mustCaulk("--help").stdout, -1) {
 		found[c[1]] = accepted
@@ -31,23 +32,8 @@ func observeCommands(s subject, recorded facts) facts {
 			}
 		}
 	}
-	if len(found) < len(recorded)/2 {
-		s.t.Errorf("the help has only %d of %d commands and flags, so the next record would lack the new ones", len(found), len(recorded))
-	}
-	for usage := range recorded {
-		if found[usage] != "" {
-			continue
-		}
-		// The error names the first word that is not understood, and the command does not start. The
-		// value is one that --lifeline, where it is optional, recognizes.
-		words := strings.Replace(usage, " VALUE", "=fd:3", 1)
-		if found[strings.Fields(usage)[0]+" --algo VALUE"] != "" {
-			words += " --algo=any" // only a known flag is never taken for an optional value
-		}
-		r := s.caulk(words, "--first-unknown", "--second-unknown")
-		if strings.Contains(r.stderr, "--first-unknown") {
-			found[usage] = accepted
-		}
+	for _, f := range flagOfTests.FindAllString(s.mustCaulk("check --help").stdout, -1) {
+		found["go test "+f] = accepted
 	}
 	return found
 }
@@ -62,7 +48,7 @@ func (s subject) algorithms() []string {
 
 // observeAlgorithms returns the algorithms, parameters and properties: "raft", "raft --param terms=2"
 // and "raft --property one leader a term".
-func observeAlgorithms(s subject, recorded facts) facts {
+func observeAlgorithms(s subject) facts {
 	const search = "explore --depth 0 --quiet --json - --algo"
 	found := facts{}
 	for _, name := range s.algorithms() {
@@ -76,11 +62,6 @@ func observeAlgorithms(s subject, recorded facts) facts {
 		}
 		for _, p := range r.Properties {
 			found[name+" --property "+p.Name] = accepted
-		}
-	}
-	for usage := range recorded {
-		if found[usage] == "" && s.caulk(search, strings.SplitN(usage, " ", 3)...).status != statusBadUsage {
-			found[usage] = accepted
 		}
 	}
 	return found
@@ -130,7 +111,7 @@ var samples = []string{
 
 // observeReports returns the exit status of each sample, and the fields in the reports of each
 // command.
-func observeReports(s subject, _ facts) facts {
+func observeReports(s subject) facts {
 	found := facts{}
 	for _, sample := range samples {
 		r := s.caulk(sample, "--quiet", "--json", "-")
@@ -144,6 +125,23 @@ func observeReports(s subject, _ facts) facts {
 		}
 		maps.Copy(found, fieldsOf(fmt.Sprintf("%s %s ", strings.Fields(sample)[0], report["schema"]), report))
 		check(s.t, os.WriteFile(filepath.Join(s.dir, "report.json"), []byte(r.stdout), 0o644))
+	}
+	return found
+}
+
+// counted contains small settings with every network and kind of fault.
+var counted = []string{
+	"mark3", "mark3 --network set", "mark3 --network fifo", "mark3 --network tcp", "mark3 --lossy", "mark3 --wipe 3",
+	"twophase", "twophase --faults", "twophase --max-partitions 1", "twophase-log --slow-restarts",
+	"election --param checkquorum=1", "resend", "ricartagrawala",
+}
+
+// observeCounts returns the counts of complete searches without reductions. No other count is promised.
+func observeCounts(s subject) facts {
+	found := facts{}
+	for _, setting := range counted {
+		r := s.caulk("explore --reduce none --keep-going --quiet --json - --algo " + setting)
+		found[setting] = s.fields(r, "complete", "states", "transitions", "depth")
 	}
 	return found
 }

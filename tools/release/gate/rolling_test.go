@@ -3,6 +3,7 @@ package gate
 import (
 	"bytes"
 	"encoding/binary"
+	"flag"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,7 +15,7 @@ import (
 	"time"
 )
 
-// packetsAspect records a packet that agent 1 of a store sends to agent 2. Later versions must send
+// packetsAspect records a packet that agent 1 of a store sends to agent 2. The next release must send
 // the same, and accept it. So nodes can be upgraded one at a time.
 func packetsAspect(name string, flags ...string) aspect {
 	const file = "packet"
@@ -24,7 +25,7 @@ func packetsAspect(name string, flags ...string) aspect {
 			packet := s.in(s.t, "").firstPacket(flags)
 			check(s.t, os.WriteFile(filepath.Join(s.dir, file), packet, 0o644))
 		},
-		observe: func(s subject, _ facts) facts {
+		observe: func(s subject) facts {
 			sockets := s.sockets()
 			node := s.node(sockets, 1, "mark7", "1h", flags...)
 			port := server{t: s.t, url: "http://" + sockets.peers[1]}
@@ -84,16 +85,42 @@ func (s subject) firstPacket(flags []string) []byte {
 	}
 }
 
-// TestRollingUpgrade runs nodes of each of the last releases together with those of this checkout.
+var withHistory = flag.Bool("history", false, "run the test that needs the source of the last release")
+
+// TestRollingUpgrade runs nodes of the last release together with those of this checkout.
 // Unlike the recorded packets, it needs the source of the release.
 func TestRollingUpgrade(t *testing.T) {
-	v := newVersion(t, *checkout)
-	for _, release := range lastReleases {
-		t.Run(release, func(t *testing.T) {
-			now := v.in(t, "")
-			upgradeNodes(t, subject{newVersion(t, sourceOf(t, release)), t, now.dir}, now)
-		})
+	if !*withHistory {
+		t.Skip("make released runs this test")
 	}
+	commit := strings.TrimSpace(read(t, filepath.Join(lastInterface(t), commitFile)))
+	now := newVersion(t, *checkout).in(t, "")
+	upgradeNodes(t, subject{newVersion(t, sourceOf(t, commit)), t, now.dir}, now)
+}
+
+// sourceOf returns a folder with the source of a commit, which must not be changed. The folder stays
+// in the user's cache, because the go command would compile the commit again in another one.
+func sourceOf(t *testing.T, commit string) string {
+	cache, err := os.UserCacheDir()
+	check(t, err)
+	dir := filepath.Join(cache, "caulk", "releases", commit)
+	if exists(dir) {
+		return dir
+	}
+	partial := dir + ".partial"
+	check(t, os.RemoveAll(partial))
+	for _, args := range [][]string{
+		{"clone", "--quiet", "--shared", "--no-checkout", ".", partial},
+		{"-C", partial, "checkout", "--quiet", commit},
+	} {
+		r := subject{t: t, dir: root}.run("git", args...)
+		if r.status != 0 {
+			t.Fatalf("git is %s; a shallow clone needs git fetch --unshallow", r.refusal())
+		}
+	}
+	check(t, os.RemoveAll(filepath.Join(partial, ".git")))
+	check(t, os.Rename(partial, dir))
+	return dir
 }
 
 func upgradeNodes(t *testing.T, old, now subject) {

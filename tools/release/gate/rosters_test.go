@@ -16,7 +16,7 @@ import (
 
 // observeBackup opens the folders of a store whose nodes were stopped. The nodes must still know each
 // other's folders, and the last request of client 7.
-func observeBackup(s subject, _ facts) facts {
+func observeBackup(s subject) facts {
 	emptied := s.in(s.t, s.dir)
 	check(s.t, os.RemoveAll(filepath.Join(emptied.dir, "mark7", "data-3")))
 	reused := s.in(s.t, s.dir).nodes("mark7", "300ms")[0]
@@ -24,12 +24,12 @@ func observeBackup(s subject, _ facts) facts {
 	status, _ := reused.ask(`POST /put {"key":"k0","value":"other","client":7,"number":3}`)
 	found := observeStore(s)
 	found["a reused number"] = fmt.Sprint("status ", status)
-	maps.Copy(found, observeLostDisk(emptied, nil))
+	maps.Copy(found, observeLostDisk(emptied))
 	return found
 }
 
 // observeLostDisk starts the nodes of a store, of which the third has lost data, and so must exit.
-func observeLostDisk(s subject, _ facts) facts {
+func observeLostDisk(s subject) facts {
 	at := s.sockets()
 	s.node(at, 0, "mark7", "300ms")
 	s.node(at, 1, "mark7", "300ms")
@@ -56,7 +56,7 @@ var (
 
 // observeWiped opens the folders of a store whose third node has started from a backup, and has set it aside. The nodes must
 // remember that wipe, and the backup must still open.
-func observeWiped(s subject, _ facts) facts {
+func observeWiped(s subject) facts {
 	flags := []string{"--wipe", "all", "--max-wipes", "1"}
 	s.unpackNodes()
 	again, aside := s.in(s.t, s.dir), s.in(s.t, s.dir)
@@ -84,7 +84,7 @@ var queuedValue = regexp.MustCompile(`queued\d`)
 // observeSealed opens the folders of a store whose first node was stopped with three puts queued
 // for the third. No timer expires and no client asks, so only the stored queues can deliver the
 // puts. No node may report a loss.
-func observeSealed(s subject, _ facts) facts {
+func observeSealed(s subject) facts {
 	s.unpackNodes()
 	return s.deliverSealed()
 }
@@ -93,7 +93,7 @@ var droppedVersion = regexp.MustCompile(`with version (\d+) is dropped`)
 
 // observeVersioned is observeSealed for queues of version 1 of the agent. Version 2 must deliver
 // them, and version 3 must say that it drops them.
-func observeVersioned(s subject, _ facts) facts {
+func observeVersioned(s subject) facts {
 	s.unpackNodes()
 	far := s.in(s.t, s.dir)
 	found := s.deliverSealed("--agent-version", "2")
@@ -130,18 +130,18 @@ func (s subject) deliverSealed(flags ...string) facts {
 }
 
 // observeKeptTest runs the tests of a kept package, which open the stored files as their testdata.
-func observeKeptTest(name string) func(subject, facts) facts {
-	return func(s subject, _ facts) facts {
+func observeKeptTest(name string) func(subject) facts {
+	return func(s subject) facts {
 		user := s.keptUser(name)
 		s.lend(filepath.Join(user.dir, "testdata"))
-		return user.passingTests(goTest, ".")
+		return user.passingTests(".")
 	}
 }
 
 // observePackedStore is observeLargeStore for files that are packed with gzip.
-func observePackedStore(s subject, _ facts) facts {
+func observePackedStore(s subject) facts {
 	s.unpackNodes()
-	return observeLargeStore(s, nil)
+	return observeLargeStore(s)
 }
 
 func (s subject) unpackNodes() {

@@ -19,7 +19,7 @@ var (
 
 // observeIndex returns the result that caulk show gives to each check in a folder of artifacts, and
 // the stored lines of verdicts that the index has.
-func observeIndex(s subject, _ facts) facts {
+func observeIndex(s subject) facts {
 	found := facts{}
 	for _, entry := range entryOfIndex.FindAllStringSubmatch(s.mustCaulk("show --verbose .").stdout, -1) {
 		found[entry[2]] = entry[1]
@@ -41,11 +41,15 @@ func observeIndex(s subject, _ facts) facts {
 }
 
 // observeRecorded returns what caulk show prints of each stored report, apart from its wording.
-func observeRecorded(s subject, _ facts) facts {
+func observeRecorded(s subject) facts {
 	found := facts{}
 	for _, file := range glob(s.t, s.dir, "*.json") {
 		name := filepath.Base(file)
-		text := s.mustCaulk("show", file).stdout
+		r := s.mustCaulk("show", file)
+		if r.hasUnknownKey() {
+			s.t.Error(r.stderr)
+		}
+		text := r.stdout
 		var caveats []string
 		for _, caveat := range kindOfCaveat.FindAllStringSubmatch(text, -1) {
 			caveats = append(caveats, caveat[1])
@@ -135,8 +139,8 @@ func (s subject) shownTexts(file, output string) (details []string) {
 
 // rewordedFields are the fields of reports that caulk show puts into its own words.
 var rewordedFields = []string{
-	"assumes", "at_least", "caveats", "deadline", "factors", "forecast", "gone", "has_bug",
-	"left_out", "lower", "memory_bytes", "timeout_limit", "without_clocks", "work",
+	"assumes", "at_least", "broken", "caveats", "deadline", "factors", "forecast", "gone", "has_bug",
+	"left_out", "lower", "memory_bytes", "timeout_limit", "unaware", "without_clocks", "work",
 }
 
 // shownFields returns the rewordedFields without which caulk show makes another text or picture of
@@ -146,9 +150,9 @@ func (s subject) shownFields(file string, hasStory bool) (fields []string) {
 	show := func(report string) string {
 		check(s.t, os.WriteFile(filepath.Join(s.dir, "report.json"), []byte(report), 0o644))
 		if !hasStory {
-			return s.mustCaulk("show report.json").stdout
+			return s.caulk("show report.json").stdout
 		}
-		text := s.mustCaulk("show report.json --sequence path.svg").stdout
+		text := s.caulk("show report.json --sequence path.svg").stdout // it refuses twins without "broken"
 		return text + read(s.t, filepath.Join(s.dir, "path.svg"))
 	}
 	stored := read(s.t, file)
@@ -166,7 +170,7 @@ func (s subject) shownFields(file string, hasStory bool) (fields []string) {
 }
 
 // observeShop runs tests that open a path as plain Go and checkpoints with caveats, and a generated test, which must fail.
-func observeShop(s subject, _ facts) facts {
+func observeShop(s subject) facts {
 	user := s.keptUser("")
 	found := s.runGenerated(user, "shop") // it lends the files, and reports every test that fails
 	for name, test := range user.tests(goTest(user, "-vet=off", "-count=1", "-json", "./shop")) {

@@ -26,15 +26,21 @@ var stillFails = regexp.MustCompile(`still fails(?: at move \d+ of \d+)?`)
 // failure returns where a replayed path fails.
 func (r result) failure() string {
 	where := stillFails.FindString(r.stdout)
-	if r.status != statusViolated || where == "" {
+	if r.status != statusViolated || where == "" || r.hasUnknownKey() {
 		return r.refusal()
 	}
 	return where
 }
 
+var unknownKey = regexp.MustCompile(`the key .* is unknown`)
+
+// hasUnknownKey reports whether a command has ignored a part of a file. A field that caulk no longer
+// writes must still be known.
+func (r result) hasUnknownKey() bool { return unknownKey.MatchString(r.stderr) }
+
 // fields returns some fields of the JSON report that a command has printed.
 func (s subject) fields(r result, names ...string) string {
-	if r.status > statusViolated {
+	if r.status > statusViolated || r.hasUnknownKey() {
 		return r.refusal()
 	}
 	report := decode[map[string]any](s.t, r.stdout)
@@ -57,7 +63,7 @@ func storePaths(s subject) {
 	}
 }
 
-func observePaths(s subject, _ facts) facts {
+func observePaths(s subject) facts {
 	return s.openEach("*.json", func(file string) string { return s.caulk("replay", file).failure() })
 }
 
@@ -74,20 +80,35 @@ func storeCheckpoints(s subject) {
 
 const resume = "explore --quiet --json - --resume"
 
-func observeCheckpoints(s subject, _ facts) facts {
-	return s.openEach("*.checkpoint", func(file string) string { return s.fields(s.caulk(resume, file), "verdict", "states") })
-}
-
-// observeProgress is observeCheckpoints with the number of states from which each search goes on.
-// A search from the start ends with the same counts, so only one that stops at once shows that it
-// uses the stored states.
-func observeProgress(s subject, _ facts) facts {
-	found := observeCheckpoints(s, nil)
+// observeCheckpoints returns how the search of each checkpoint ends, and whether it uses the stored
+// states. A search from the start has the same end, so only one that stops at once shows that.
+func observeCheckpoints(s subject) facts {
+	found := facts{}
 	for _, file := range glob(s.t, s.dir, "*.checkpoint") {
-		r := s.mustCaulk(resume, file, "--max-states", "1")
-		found[filepath.Base(file)+" goes on from"] = fmt.Sprint("states ", decode[struct{ States int }](s.t, r.stdout).States)
+		name := filepath.Base(file)
+		r := s.caulk(resume, file)
+		found[name] = s.fields(r, "verdict")
+		if strings.HasPrefix(found[name], refused) {
+			continue
+		}
+		end := decode[searched](s.t, r.stdout)
+		if end.Complete && !end.Reduced && len(end.Symmetry) == 0 {
+			found[name+" ends with"] = fmt.Sprint("states ", end.States)
+		}
+		header := decode[struct{ States int }](s.t, strings.SplitN(read(s.t, file), "\n", 3)[1])
+		stopped := decode[searched](s.t, s.mustCaulk(resume, file, "--max-states", "1").stdout)
+		if stopped.States == header.States {
+			found[name+" goes on from"] = fmt.Sprint("states ", header.States)
+		}
 	}
 	return found
+}
+
+// searched is a part of the report of a search.
+type searched struct {
+	States            int
+	Complete, Reduced bool
+	Symmetry          []any
 }
 
 func storeTraces(s subject) {
@@ -102,12 +123,12 @@ func storeTraces(s subject) {
 	}
 }
 
-func observeTraces(s subject, _ facts) facts {
+func observeTraces(s subject) facts {
 	return s.openEach("*", func(dir string) string { return s.fields(s.caulk("validate --json -", dir), "verdict", "steps") })
 }
 
 // observeNotedTraces validates traces whose notes depend on the fields has_queues and tick.
-func observeNotedTraces(s subject, _ facts) facts {
+func observeNotedTraces(s subject) facts {
 	return s.openEach("*", func(dir string) string {
 		r := s.mustCaulk("validate --json -", dir)
 		notes := decode[struct{ Notes []any }](s.t, r.stdout).Notes
@@ -117,7 +138,7 @@ func observeNotedTraces(s subject, _ facts) facts {
 
 // observePartialTraces validates traces with messages whose senders have no trace. They are valid
 // only because of the fields version and outside.
-func observePartialTraces(s subject, _ facts) facts {
+func observePartialTraces(s subject) facts {
 	return s.openEach("*", func(dir string) string {
 		return s.fields(s.caulk("validate --json -", dir), "verdict", "steps", "assumed", "outside", "missing")
 	})
@@ -125,7 +146,7 @@ func observePartialTraces(s subject, _ facts) facts {
 
 // observeJudgedTraces validates traces that lack their beginning, and returns from which line on
 // their properties are judged.
-func observeJudgedTraces(s subject, _ facts) facts {
+func observeJudgedTraces(s subject) facts {
 	return s.openEach("*", func(dir string) string {
 		r := s.mustCaulk("validate --strict --json -", dir)
 		report := decode[struct {
@@ -141,7 +162,7 @@ func observeJudgedTraces(s subject, _ facts) facts {
 }
 
 // observeShards merges the stored reports of the shards of one search.
-func observeShards(s subject, _ facts) facts {
+func observeShards(s subject) facts {
 	r := s.mustCaulk("merge --quiet --json -", glob(s.t, s.dir, "*.json")...)
 	report := decode[struct {
 		Verdict string
@@ -152,6 +173,26 @@ func observeShards(s subject, _ facts) facts {
 	found["merged"] = fmt.Sprintf("verdict %s, walks %d", report.Verdict, report.Walks)
 	found["caveats"] = fmt.Sprint(report.Caveats)
 	return found
+}
+
+// observeDeepShards merges the shards of each search for deep bugs. All shards have made the same
+// first effort, so its moves count once.
+func observeDeepShards(s subject) facts {
+	return s.openEach("*", func(dir string) string {
+		r := s.mustCaulk("merge --quiet --json -", glob(s.t, dir, "*.json")...)
+		effort := decode[struct {
+			Effort struct {
+				Aim          string
+				SampledMoves int  `json:"sampled_moves"`
+				LacksMemory  bool `json:"lacks_memory"`
+				Rounds       struct {
+					All, Made, Moves int
+					FairRuns         map[string]int `json:"fair_runs"`
+				}
+			}
+		}](s.t, r.stdout).Effort
+		return fmt.Sprintf("%+v", effort)
+	})
 }
 
 // mergedSubjects returns the caveats with a subject that merge keeps if one shard has other texts for
@@ -188,7 +229,7 @@ func storeArtifacts(s subject) {
 var stepOfStory = regexp.MustCompile(`(?m)^ *(\d+)  (.*)$`)
 
 // observeArtifacts returns what caulk show makes of the stored artifacts of a test: the first change in each step of its story, and the index.
-func observeArtifacts(s subject, _ facts) facts {
+func observeArtifacts(s subject) facts {
 	found := facts{}
 	for _, step := range stepOfStory.FindAllStringSubmatch(s.mustCaulk("show report.json").stdout, -1) {
 		first, _, _ := strings.Cut(step[2], ",")
@@ -203,17 +244,20 @@ func observeArtifacts(s subject, _ facts) facts {
 }
 
 // observeITF returns whether the search that wrote each stored file still writes the same variables
-// and states. Only other tools read the format.
-func observeITF(s subject, _ facts) facts {
+// and first state. Only other tools read the format, and a search may find another path.
+func observeITF(s subject) facts {
+	type itf struct {
+		Vars   []string
+		States [1]any
+	}
 	settings := map[string]string{"mark2.itf.json": "mark2 --wipe 3", "twophase-blocking.itf.json": "twophase-blocking --faults"}
 	return s.openEach("*.itf.json", func(file string) string {
 		again := filepath.Join(s.t.TempDir(), "again.json")
 		s.mustCaulk("explore --quiet "+settings[filepath.Base(file)], "--itf", again)
-		written := decode[map[string]any](s.t, read(s.t, again))
-		for key, stored := range decode[map[string]any](s.t, read(s.t, file)) {
-			if key != "#meta" && !reflect.DeepEqual(written[key], stored) {
-				return refused + "the search writes other " + key
-			}
+		written := decode[itf](s.t, read(s.t, again))
+		stored := decode[itf](s.t, read(s.t, file))
+		if !reflect.DeepEqual(written, stored) {
+			return refused + "the search writes other variables, or another first state"
 		}
 		return "written again"
 	})

@@ -2,7 +2,7 @@
 //
 // Usage:
 //
-//	go -C tools/release run ./prepare v0.2.0
+//	go -C tools/release run ./prepare v0.3.0
 //
 // It names the version in CHANGELOG.md, and makes every module require the others in this version. It creates no
 // commit and no tag, and can be repeated. make release also records the release for the upgrade gate.
@@ -17,7 +17,7 @@ import (
 
 func main() {
 	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "name one version, such as v0.2.0")
+		fmt.Fprintln(os.Stderr, "name one version, such as v0.3.0")
 		os.Exit(2)
 	}
 	tags, err := release.Prepare("../..", os.Args[1])

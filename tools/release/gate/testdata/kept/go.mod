@@ -1,7 +1,7 @@
 // A user's module. The gate adds caulk's modules by a workspace.
 module example.org/kept
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/hashicorp/raft v1.7.3

@@ -1,4 +1,4 @@
 // A user's module. The gate adds caulk by a workspace.
 module example.org/user
 
-go 1.26.0
+go 1.27.0

@@ -2,4 +2,4 @@
 // other packages with these paths. The gate adds caulk by a workspace.
 module example.org/kept
 
-go 1.26.0
+go 1.27.0

@@ -1,4 +1,4 @@
-// Package adapter runs the sequences of conform that v0.1.9 has printed as values of -caulk.path.
+// Package adapter runs the sequences of conform that releases have printed as values of -caulk.path.
 package adapter
 
 import (

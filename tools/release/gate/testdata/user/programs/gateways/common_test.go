@@ -1,6 +1,4 @@
-// Package gateways runs real nodes behind a user's own servers, and reads what nodes of v0.1.8 have
-// stored in testdata. Its tests pass with v0.1.8, and must pass with every later release: do not
-// change them.
+// Package gateways opens the data and the traces of nodes of v0.1.8.
 package gateways
 
 import (

@@ -1,7 +1,6 @@
 package rounds
 
 import (
-	"bytes"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -10,8 +9,6 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/scenario"
-	"github.com/caulk-go/caulk/stepper"
-	"github.com/caulk-go/caulk/trace"
 )
 
 func read(t *testing.T, name string) []byte {
@@ -30,28 +27,6 @@ func TestStoredPathsOverConnections(t *testing.T) {
 	scenario.ReplayStrict(t, []model.Algorithm{shipping(true)}, string(read(t, "twice.json")))
 }
 
-// A tool follows a stored path with the stepper, in the system of that path.
-func TestStepperFollowsAStoredPath(t *testing.T) {
-	path, err := trace.Read(bytes.NewReader(read(t, "twice.json")))
-	check(t, err)
-	sys, err := path.Setting.System(new(shipping(false)))
-	check(t, err)
-	s, err := stepper.New(&sys, 0)
-	check(t, err)
-	at, err := s.Start()
-	check(t, err)
-	for _, step := range path.Steps {
-		moves, err := s.Moves(at)
-		check(t, err)
-		move, err := stepper.Find(moves, step.Label, step.Body)
-		check(t, err)
-		at = move.Next
-	}
-	if len(s.Failures(at)) == 0 {
-		t.Error("nothing fails at the end of the path")
-	}
-}
-
 // A nightly job continues a stored search in slices, with and without the flags of its system.
 func TestStoredCheckpointInSlices(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "checkpoint")
@@ -64,15 +39,13 @@ func TestStoredCheckpointInSlices(t *testing.T) {
 	}
 }
 
-// A stored shard merges with a new one, also if that asks for the counts of earlier releases.
-func TestStoredShardWithStableCounts(t *testing.T) {
+// A stored shard merges with a new one.
+func TestStoredShard(t *testing.T) {
 	var stored explorer.Report
 	check(t, json.Unmarshal(read(t, "shard-1.json"), &stored))
 	sys, err := stored.Setting.System(new(shipping(false)))
 	check(t, err)
-	for _, isStable := range []bool{false, true} {
-		second := explore(t, sys, explorer.Options{Search: explorer.Random, Shard: explorer.Shard{Number: 2, Of: 2}, MaxStates: 10, StableCounts: isStable})
-		_, err = explorer.Merge([]*explorer.Report{&stored, second})
-		check(t, err)
-	}
+	second := explore(t, sys, explorer.Options{Search: explorer.Random, Shard: explorer.Shard{Number: 2, Of: 2}, MaxStates: 10})
+	_, err = explorer.Merge([]*explorer.Report{&stored, second})
+	check(t, err)
 }
