@@ -82,11 +82,7 @@ var samples = []string{
 	"explore --algo mark3 --network fifo",
 	"explore --algo mark3 --network tcp",
 	"explore --algo mark3 --reduce none",
-	"explore --algo mark3 --reduce ignored",
-	"explore --algo mark3 --reduce dead",
-	"explore --algo mark3 --reduce minimal",
-	"explore --algo twophase --reduce symmetry",
-	"explore --algo twophase --reduce ignored,symmetry",
+	"explore --algo twophase --param managers=2 --symmetry --crash 2", // it has a note
 	"explore --algo twophase --max-states 10 --max-memory 1GB --max-time 1m",
 	"explore --algo master-duel",
 	"explore --algo twophase --max-partitions 1 --timers-last --max-timeouts unlimited",

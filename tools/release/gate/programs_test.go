@@ -119,6 +119,10 @@ func (s subject) outcomes(r result) facts {
 			found[program+" "+event.Test] = event.Action
 		}
 	}
-	s.t.Log(output.String(), r.stderr)
+	s.t.Cleanup(func() { // a failing test can be the recorded result, so only the caller knows
+		if s.t.Failed() {
+			s.t.Log(output.String(), r.stderr)
+		}
+	})
 	return found
 }
