@@ -3,6 +3,7 @@ package gate
 import (
 	"fmt"
 	"go/ast"
+	"go/format"
 	"go/parser"
 	"go/token"
 	"maps"
@@ -66,7 +67,9 @@ func (s subject) follow(dir, kind, argument, block string) {
 			content = strings.Replace(content, old[function], text, 1)
 		}
 	}
-	write(s.t, file, content)
+	formatted, err := format.Source([]byte(content)) // make fmt also reads the record
+	check(s.t, err)
+	write(s.t, file, string(formatted))
 }
 
 // functions returns the text of each function in a Go file, by name.

@@ -22,7 +22,9 @@ func TestShip(t *testing.T) {
 		})
 	})
 	service.Check(t, service.Test[*Shipper]{
-		New:    func(testing.TB) *Shipper { return &Shipper{Carrier: &http.Client{Transport: carrier}, Shipped: shipped} },
+		New: func(testing.TB) *Shipper {
+			return &Shipper{Carrier: &http.Client{Transport: carrier}, Shipped: shipped}
+		},
 		Fakes:  []service.AnyFake{shipped, carrier},
 		Effort: 1,
 		Jobs: []service.Job[*Shipper]{
