@@ -105,7 +105,7 @@ func TestAnswers(t *testing.T) {
 		{"find", `{"Flags":"--algo raft-forgetsvote","To":"violation"}`, 200, "Says", "every property holds, in all 92 states"},
 		{"find", `{"Flags":"--algo raft --max-timeouts 1","To":"violation"}`, 200, "Caveat", "rests on the limit of 1 timeout"},
 		{"state", `{"Flags":"--algo mark4","Path":[{"Label":"{Prepare;1->3;n=1}"},{"Label":"{Promise;3->1;n=1}"}]}`, 200, "Path", "{Promise;3->1;n=1 -}"}, // a former label
-		{"state", `{"Flags":"--algo mark4","Path":[{"Label":"{Prepare;1->3;n=1}"},{"Label":"{Promise;3->1;n=1 -}"}]}`, 200, "Agents", `"Within":["Ballot`},
+		{"state", `{"Flags":"--algo mark4","Path":[{"Label":"{Prepare;1->3;n=1}"},{"Label":"{Promise;3->1;n=1 -}"}]}`, 200, "Agents", `"Changed":true`},
 		{"find", `{"Flags":"--algo mark1","To":"violation"}`, 200, "Path", "{Accept;1->3;n=1}"},
 		{"find", `{"Flags":"--algo mark1","To":"violation"}`, 200, "Others", "L1 on Promise n=1"},
 		{"find", `{"Flags":"--algo mark1","To":"end"}`, 200, "Others", "I0 on Accept n=1"},

@@ -88,7 +88,7 @@ func TestLocks(t *testing.T) {
 	scenario.Run(t, []scenario.Case{
 		holds("older alone", older),
 		holds("newer alone", newer),
-		violates("mix", rolling(t, older, newer, rollout), "one leader", 5),
+		violates("mix", rolling(t, older, newer, rollout), "one leader", 6),
 		holds("fix", rolling(t, older, fixed, rollout)),
 	})
 }

@@ -82,7 +82,7 @@ var transcripts = map[string]transcript{
 	"unreachable": {algo: "mark4", options: explorer.Options{Depth: new(4)}, spend: spent(
 		"the proof is too large",
 		explorer.SmallerSetting{Lowered: map[string]int{"agents": 2}, HasBug: new(false)},
-		&explorer.Remedy{},
+		&explorer.Remedy{Lower: "agents"},
 		explorer.Factor{Name: "agents", From: 2, To: 3, Work: 2890, IsAtLeast: true},
 		explorer.Factor{Name: "status", From: 1, To: 2, Work: 1.96},
 	)},
