@@ -110,5 +110,10 @@ func (serviceSubject) Search(c *command.Call, sys *model.System, o explorer.Opti
 	}
 	meter := showProgress(c, &o, "")
 	defer meter.Clear()
-	return servicetest.Of(sys).Explore(c.Context, o)
+	saved, _ := explorer.ReadCheckpoint(o.Resume) // before the search replaces it; without one, the setting has no faults
+	r, err := servicetest.Of(sys).Explore(c.Context, o)
+	if r != nil {
+		servicetest.LeftOut(r, servicetest.Unexplored(&saved.Setting))
+	}
+	return r, err
 }

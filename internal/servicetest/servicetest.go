@@ -58,7 +58,7 @@ const (
 	Cancels  = "cancels"
 )
 
-// BoundFaults is the name of a bound in stored reports: a fault was asked for that a service does not have.
+// BoundFaults is the name of the bound for a fault that is Unexplored.
 const BoundFaults = "faults"
 
 // Unexplored returns the flags of those faults in a stored setting that a service does not have.
@@ -86,6 +86,23 @@ func Unexplored(s *trace.Setting) (flags []string) {
 		flags = append(flags, "--network set")
 	}
 	return flags
+}
+
+// LeftOut makes a report without a violation incomplete, if its search has left out the faults of some flags.
+func LeftOut(r *explorer.Report, flags []string) {
+	if len(flags) == 0 || r.Violation != nil {
+		return
+	}
+	r.Verdict = explorer.Incomplete
+	r.Complete = false
+	for _, flag := range flags {
+		r.Bounds = append(r.Bounds, explorer.Bound{Name: BoundFaults, Limit: flag})
+	}
+	for i, p := range r.Properties {
+		if p.Witness == nil {
+			r.Properties[i].Verdict = explorer.Incomplete
+		}
+	}
 }
 
 // FaultsText returns the parameters in words, such as "up to 1 crash and 2 timeouts".
