@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/internal/servicetest"
@@ -58,7 +59,9 @@ func refuseFlagsOfAgents(c *command.Call, sys *model.System) {
 			continue
 		}
 		i := slices.Index(own, "--"+f.Name)
-		if i < 0 || own[i+1] != c.String(f.Name) {
+		repeatsSetting := i >= 0 && own[i+1] == c.String(f.Name)
+		allowsNothing := strings.HasPrefix(f.Name, "max-") && c.String(f.Name) == "0"
+		if !repeatsSetting && !allowsNothing {
 			c.Failf("--%s does not apply to a service: set its faults with --max-restarts K, --max-timeouts K and --param cancels=K", f.Name)
 		}
 	}
