@@ -110,7 +110,7 @@ func settingName(s model.System) string {
 	return fmt.Sprintf("%s/%d agents/%s/%v/wipe %v", s.Name, len(s.Agents), s.Network, s.Starts, s.Wipe)
 }
 
-// engine is what the engine finds in a search of everything.
+// engineCounts is what the engine finds in a search of everything.
 func engineCounts(t *testing.T, s model.System, workers int, want counts) counts {
 	t.Helper()
 	r, err := explorer.Explore(t.Context(), s, explorer.Options{Workers: workers, KeepGoing: true, Graph: explorer.LabelGraph})

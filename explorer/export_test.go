@@ -170,7 +170,7 @@ func ExploreTwinsWith(ctx context.Context, broken, fixed Twin, o Options, work i
 	return exploreTwins(ctx, broken, fixed, o.withDefaults(), search.Work(work), onlyCopies)
 }
 
-// ExploreCopies is Explore without the runs as plain Go, and without a second search with a MaxBehind of 0.
+// ExploreCopies is Explore without the runs as plain Go.
 func ExploreCopies(ctx context.Context, sys model.System, o Options) (*Report, error) {
 	return exploreIn(ctx, sys, o, onlyCopies)
 }

@@ -49,7 +49,7 @@ func shortenLassos(s *search.Search) (err error) {
 // searchUnreduced repeats the search without the reduction, and with a new table. It returns nil if that search fails, or
 // does not get as far as the first.
 func searchUnreduced(s *search.Search) *search.Search {
-	if s.Cut.IsMidway() || s.Endless || s.States >= mostUnreduced {
+	if s.Cut.IsMidway() || s.HasEndlessPile || s.States >= mostUnreduced {
 		return nil
 	}
 	var names []string

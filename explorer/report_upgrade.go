@@ -27,7 +27,8 @@ type storedReport struct {
 }
 
 // UnmarshalJSONFrom reads the report of any release, and gives it today's form. Both encoding/json
-// and encoding/json/v2 call it.
+// and encoding/json/v2 call it. A struct that embeds a Report inherits this method, which fills none of
+// its other fields, so decode these in a second step.
 func (r *Report) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 	stored := storedReport{reportFields: reportFields(*r)}
 	if err := json.UnmarshalDecode(d, &stored); err != nil {

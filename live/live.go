@@ -130,7 +130,7 @@ type State[N any] struct {
 	Step int      // the next step of a split loop
 }
 
-// OfThisProcess implements engine.Bound. The commands run, node and validate therefore reject such
+// OfThisProcess marks a state as valid only in this process. The commands run, node and validate therefore reject such
 // states.
 func (State[N]) OfThisProcess() string { return "the identity of an object in memory" }
 

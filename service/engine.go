@@ -72,25 +72,12 @@ func (f *Fake[D]) Engine(e Engine) *Fake[D] {
 
 // Ignore declares that values of the type of engine, or of what it points to, are not memory of the service. They can
 // outlive a process, as caches do, without the test being refused. Ignore returns the fake.
-//
-// For earlier versions of pgdb, Ignore also registers those parts of an [Engine] whose methods engine has; the Accountant only
-// together with a Guesser. New code calls [Fake.Engine], so that the compiler checks the methods.
 func (f *Fake[D]) Ignore(engine any) *Fake[D] {
 	t := reflect.TypeOf(engine)
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
 	f.base.Engines = append(f.base.Engines, t.String())
-	if g, ok := engine.(fake.Guesser); ok {
-		f.base.Guesser = g
-		f.base.Accountant, _ = engine.(fake.Accountant)
-	}
-	if l, ok := engine.(fake.Locker); ok {
-		f.base.Locker = l
-	}
-	if w, ok := engine.(fake.Watcher); ok {
-		f.base.Watcher = w
-	}
 	return f
 }
 

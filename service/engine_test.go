@@ -34,7 +34,7 @@ func TestASearchUsesTheRegisteredPartsOfAnEngine(t *testing.T) {
 		"Locker":     {func(f *Fake[int], e *fullEngine) { f.Engine(Engine{Locker: e}) }, all[1:2]},
 		"Watcher":    {func(f *Fake[int], e *fullEngine) { f.Engine(Engine{Watcher: e}) }, all[2:3]},
 		"Accountant": {func(f *Fake[int], e *fullEngine) { f.Engine(Engine{Accountant: e}) }, all[3:]},
-		"Ignore":     {func(f *Fake[int], e *fullEngine) { f.Ignore(e) }, all},
+		"Ignore":     {func(f *Fake[int], e *fullEngine) { f.Ignore(e) }, nil},
 	} {
 		db, engine := NewFake("db", 0), &fullEngine{}
 		c.register(db, engine)

@@ -233,7 +233,7 @@ func TestADeadSessionEndsAtOnce(t *testing.T) {
 	var states []int64
 	for _, c := range []struct{ notices, isLifted bool }{{false, false}, {true, false}, {false, true}} {
 		l := newLedger()
-		l.Ignore(locker(c.notices))
+		l.Engine(service.Engine{Locker: locker(c.notices)})
 		test := l.test(service.Faults{Crashes: 1}, func(ctx context.Context) error {
 			holder, _ := service.Call(ctx, l.Fake, "peek", func(d *ledger) (string, error) { return d.Holder, nil })
 			service.Respond(ctx, holder != "")

@@ -1,7 +1,6 @@
 package main
 
 import (
-
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/bench/users/dbft"
 	"github.com/caulk-go/caulk/bench/users/ewd998"

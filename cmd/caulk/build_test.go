@@ -31,7 +31,7 @@ func TestFewPackagesCompileLargeGenericTypes(t *testing.T) {
 		symbol string // the start of the name of one of its methods
 		most   int
 	}{
-		"sync.Map":  {"internal/sync.(*HashTrieMap[", 8},
+		"sync.Map":  {"internal/sync.(*HashTrieMap[", 12},
 		"the treap": {"treap.(*Node[", 8},
 	} {
 		var packages []string

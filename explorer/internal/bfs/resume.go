@@ -116,7 +116,7 @@ func (e *interruptedError) Unwrap() error { return e.err }
 
 func (b *base) load(h *Header, r *checkpoint.Reader) (*space, error) {
 	b.reduction = newReduction(b.Search, h.Schedule == nil) // it continues as it has begun
-	b.reduction.schedule, b.Endless = h.Schedule, h.Endless
+	b.reduction.schedule, b.HasEndlessPile = h.Schedule, h.Endless
 	if h.Cover {
 		b.reduction.Keep = b.Uncovered
 	} else if b.Cover && len(h.Reduction) > 0 { // the coverage can need the messages that were found dead

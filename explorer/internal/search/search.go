@@ -38,14 +38,14 @@ type Search struct {
 type Result struct {
 	Starts []global.State // in order of the system's AllStarts; nil if a panic or a limit ends the start
 	Counts
-	Cut     *Cut   // why the search ended early, or nil
-	Panic   *Panic // a move for which a handler panicked, or nil
-	Left    int64  // number of states that were not expanded, but can have moves
-	Walks   int64  // number of random walks
-	Reduced bool   // states that differ only in dead messages are counted once
-	Endless bool   // see explorer.Report
-	WhyKept string // likewise
-	Pile    *Pile  // a reason why the search does not end, or nil
+	Cut            *Cut   // why the search ended early, or nil
+	Panic          *Panic // a move for which a handler panicked, or nil
+	Left           int64  // number of states that were not expanded, but can have moves
+	Walks          int64  // number of random walks
+	Reduced        bool   // states that differ only in dead messages are counted once
+	HasEndlessPile bool   // messages to a crashed agent can pile up for ever, so only a reduced search can end
+	WhyKept        string // likewise
+	Pile           *Pile  // a reason why the search does not end, or nil
 
 	StoredBytes int64 // about what the states take
 

@@ -8,7 +8,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// mostCountdowns is the number of bits in a engine.Timing.
+// mostCountdowns is the number of bits in an engine.Timing.
 const mostCountdowns = 16
 
 // joinActions gives the node the actions of both versions. Two actions become one if they differ

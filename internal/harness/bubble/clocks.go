@@ -1,7 +1,5 @@
 package bubble
 
-import "runtime"
-
 // Clocks are the clocks of the nodes of a driven bubble. All times are in nanoseconds. The runtime calls the method also while it
 // runs timers, so it must only compute.
 type Clocks = interface {
@@ -13,7 +11,5 @@ type Clocks = interface {
 // Fcntl is the request that package os makes in place of that system call.
 const Fcntl = 1 << 21
 
-var setsClocks, _ = any((*runtime.Frames)(nil)).(interface{ CaulkSetClocks(Clocks) })
-
 // SetClocks sets the clocks of the caller's bubble.
-func SetClocks(c Clocks) { setsClocks.CaulkSetClocks(c) }
+func SetClocks(c Clocks) { drives.CaulkSetClocks(c) }

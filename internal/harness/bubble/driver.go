@@ -21,6 +21,7 @@ type Node = struct {
 
 // driver is what cli/internal/overlay/added/nodes.go.txt and syscalls.go.txt add.
 type driver interface {
+	processRunner
 	CaulkDrive(on bool)
 	CaulkJoin(*Node)
 	CaulkWoken() (g unsafe.Pointer, node *Node, start uintptr)
@@ -33,6 +34,7 @@ type driver interface {
 	CaulkAbort(g unsafe.Pointer) bool
 	CaulkKill(*Node)
 	CaulkTrueSpan(node *Node, d int64) int64
+	CaulkSetClocks(Clocks)
 	CaulkTakeSyscalls()
 	CaulkPointer(address, low, high uintptr) unsafe.Pointer
 }

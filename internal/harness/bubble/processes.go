@@ -1,7 +1,5 @@
 package bubble
 
-import "runtime"
-
 // Processes says how the nodes of a driven bubble run.
 type Processes = struct {
 	// Hook gets the events of nodes, in place of the bubble's hook. It must not keep the event, whose Stack has only Shallow
@@ -36,23 +34,21 @@ type processRunner interface {
 	CaulkIsPointer(uintptr) bool
 }
 
-var runsProcesses, _ = any((*runtime.Frames)(nil)).(processRunner)
-
 // RunProcesses calls a function that calls Drive. Meanwhile, no goroutine runs while the garbage collector marks, so pointers can be
 // copied without write barriers. Nodes do not notice the collector: their weak pointers lose nothing until one calls runtime.GC.
-func RunProcesses(p Processes, run func()) { runsProcesses.CaulkRunProcesses(p, run) }
+func RunProcesses(p Processes, run func()) { drives.CaulkRunProcesses(p, run) }
 
 // ShareUUIDs gives the nodes of the caller's bubble one state of uuid.NewV7, even if they have their own variables.
-func ShareUUIDs() { runsProcesses.CaulkShareUUIDs() }
+func ShareUUIDs() { drives.CaulkShareUUIDs() }
 
 // Deepen completes the stack of the event that Processes.Hook is handling.
-func Deepen(e *Event) { runsProcesses.CaulkDeepen(e) }
+func Deepen(e *Event) { drives.CaulkDeepen(e) }
 
 // LiveHeap returns the bytes of objects and stacks that the last collection has found in use.
-func LiveHeap() uint64 { return runsProcesses.CaulkLiveHeap() }
+func LiveHeap() uint64 { return drives.CaulkLiveHeap() }
 
 // InitTasks returns the addresses of the functions that initialize each package, in the order in which the program has called them.
-func InitTasks() [][]uintptr { return runsProcesses.CaulkInitTasks() }
+func InitTasks() [][]uintptr { return drives.CaulkInitTasks() }
 
 // IsPointer reports whether the garbage collector treats a word of the program's static data as a pointer.
-func IsPointer(address uintptr) bool { return runsProcesses.CaulkIsPointer(address) }
+func IsPointer(address uintptr) bool { return drives.CaulkIsPointer(address) }

@@ -32,7 +32,6 @@ type Options struct {
 	LeaveOut bool             // skip moves that are no longer possible
 	Search   explorer.Options // limits and progress; Path selects the properties
 	Replayed func(moves int)  // the progress of the replay of agents; can be nil
-
 }
 
 // Result is the verdict on a path, with its evidence.
