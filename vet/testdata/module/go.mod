@@ -1,6 +1,6 @@
 module example.org/module
 
-go 1.26
+go 1.27
 
 require github.com/caulk-go/caulk v0.0.0
 
