@@ -20,6 +20,6 @@ func TestScenarioWithAnEffort(t *testing.T) {
 		Algorithm: algorithm,
 		Config:    model.Config{Params: map[string]int{"managers": 4}},
 		Options:   explorer.Options{Effort: 1},
-		Want:      scenario.Want{NoViolation: true, Strict: true, Proved: map[string]int{"managers": 3}},
+		Want:      scenario.Want{NoViolation: true, Proved: map[string]int{"managers": 3}},
 	}})
 }

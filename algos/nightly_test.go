@@ -20,14 +20,14 @@ func TestAGateAndANightlySearch(t *testing.T) {
 		Algorithm: algorithm,
 		Config:    model.Config{Params: map[string]int{"managers": 3}},
 		Options:   explorer.Options{Effort: 1},
-		Want:      scenario.Want{Verdict: explorer.Holds, Strict: true},
+		Want:      scenario.Want{Verdict: explorer.Holds},
 	}
 	nightly := scenario.Case{
 		Name:      "nightly",
 		Algorithm: algorithm,
 		Config:    model.Config{Params: map[string]int{"managers": 5}},
 		Options:   explorer.Options{Effort: 1, Aim: explorer.AimAtDeepBugs},
-		Want:      scenario.Want{NoViolation: true, Strict: true},
+		Want:      scenario.Want{NoViolation: true},
 	}
 	scenario.Run(t, []scenario.Case{gate, nightly})
 }

@@ -29,8 +29,8 @@ Exit status:
   0  nothing broke in the explored states; with --effort, no violation
      of the newer algorithm was found, which need not prove the fix
   1  the newer algorithm has a new unhandled message, violated property
-     or panic; with --effort, it has any violation or, with --strict, a
-     caveat or something untested
+     or panic; with --effort, it has any violation, or a caveat or
+     something untested that --accept does not name
   2  bad usage
   3  a limit or an interrupt ended the search of the older algorithm, or
      that of the newer one before it broke anything; or both panic; with
@@ -42,7 +42,7 @@ In the diagram, new errors are red, fixed errors green, other additions blue and
 			[]command.Flag{flags.Effort(), flags.Shift()}, command.Only(flags.Order(), "seed"), flags.Bounds(),
 			command.Without(diagramFlags(), "graph", "sequence"), []command.Flag{
 				{Name: "json", Category: outputCategory, Value: "FILE", Doc: "the comparison as JSON"},
-			}, strictFlags(), command.Without(reportFlags(), "json", "verbose")),
+			}, acceptFlags(), command.Without(reportFlags(), "json", "verbose")),
 		Common: []string{"agents", "param", "newer-param", "faults", "wipe", "effort", "svg", "json"},
 		Action: diff,
 	}
@@ -56,12 +56,14 @@ func diff(c *command.Call) (err error) {
 		options = flags.ReadSearch(c, variants[i].System)
 	}
 	options.Shift = c.Bool("shift")
-	acceptedCaveats(c) // a mistake must show before the search
+	termsOf(c) // a mistake must show before the search
 	if options.Effort > 0 {
 		return diffTwins(c, variants[0].System, variants[1].System, options)
 	}
-	if c.Bool("strict") {
-		c.Check(command.Hintf("add --effort", "--strict: a comparison of all states has no caveats"))
+	for _, f := range acceptFlags() {
+		if c.IsSet(f.Name) {
+			c.Check(command.Hintf("add --effort", "--%s: a comparison of all states has no caveats", f.Name))
+		}
 	}
 	if options.Shift {
 		c.Check(command.Hintf("add --effort", "--shift: a comparison of all states cannot fold them"))

@@ -34,11 +34,10 @@ Exit status:
 
   0  holds: every property holds in every state; or incomplete: no
      violation up to --depth or the system's own boundary, or with
-     --effort; or untested: no property could have failed, and the last
-     line says why
+     --effort
   1  violated: a property is violated, or a handler panics; or
-     incomplete: a property fails, but no path to that was found; with
-     --strict, also a caveat or something untested
+     incomplete: a property fails, but no path to that was found; or
+     there is a caveat, or something untested, that --accept does not name
   2  bad usage; or a handler is not a pure function, does not return,
      or returns something other than plain values
   3  incomplete: a limit or an interrupt ended the search early, as the
@@ -50,7 +49,7 @@ If a search does not end soon, add --effort 1. caulk then divides 5 to 30 s of C
 A random search is never complete: it needs a limit, and exits with 3 if it finds no violation.
 
 The first interrupt ends the search with a report, and leaves a second for the other outputs; the second kills the process. With --checkpoint, a search can be resumed later, with other limits, workers and outputs, and gives the same report as an uninterrupted one. --max-memory and --max-time do not limit the drawing of diagrams after the search.`,
-		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), []command.Flag{flags.Effort(), flags.Aim()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds(), flags.Checkpoints(), machineFlags(), diagramFlags(), ciFlags(), strictFlags(), reportFlags()),
+		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), []command.Flag{flags.Effort(), flags.Aim()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds(), flags.Checkpoints(), machineFlags(), diagramFlags(), ciFlags(), acceptFlags(), reportFlags()),
 		Common: []string{"algo", "agents", "param", "network", "faults", "wipe", "property", "effort", "svg", "sequence", "html", "json", "verbose"},
 		Examples: []command.Example{
 			{Doc: "search for a violation"},
@@ -64,7 +63,7 @@ The first interrupt ends the search with a report, and leaves a second for the o
 // readExplore reads the flags of explore, and opens its outputs.
 func readExplore(c *command.Call) (*model.System, explorer.Options, *output.Files) {
 	sys, options := flags.ReadResumable(c)
-	acceptedCaveats(c) // a mistake must show before the search
+	termsOf(c) // a mistake must show before the search
 	options.Cover = c.Bool("cover")
 	if options.Cover && c.Bool("quiet") && !c.IsSet("json", "markdown") {
 		c.Failf("--cover: no output shows the coverage; omit --quiet, or add --json or --markdown FILE")
@@ -119,7 +118,13 @@ func search(c *command.Call, sys *model.System, o explorer.Options) (*explorer.R
 		return nil, c.Err()
 	}
 	defer c.Watchdog.Pause()() // a search ends with a report, and perhaps a checkpoint
-	return c.Subject.Search(c, sys, o)
+	r, err := c.Subject.Search(c, sys, o)
+	if r != nil {
+		if impure := checkPurity(c, sys); impure != nil {
+			return nil, impure
+		}
+	}
+	return r, err
 }
 
 // agentsSubject is the command.Subject of every program that does not run in the test of a service.
@@ -155,7 +160,7 @@ func (agentsSubject) Search(c *command.Call, sys *model.System, o explorer.Optio
 	if machines > 0 {
 		return exploreTogether(c, sys, o, machines)
 	}
-	return explorer.Explore(strictContext(c), *sys, o)
+	return explorer.Explore(searchContext(c), *sys, o)
 }
 
 // showProgress makes a search show its progress on standard error, except with --quiet. The caller

@@ -20,6 +20,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/renamed"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -57,12 +58,13 @@ If it is []model.Algorithm{algorithm()}, a function of package main, write the t
 Exit status:
 
   0  a test was written, or there was no error to write one for
-  1  a violated property has no path, because no state satisfies it
+  1  a violated property has no path, because no state satisfies it; or
+     no error was found, but there is a caveat, as with explore
   2  bad usage
   3  a limit or an interrupt ended the search before anything was found
 
 With a path file that no longer leads to a violation: 0 if every move is possible, and 125 if one is not.`,
-		Flags:  slices.Concat(flags.System(), flags.Faults(), []command.Flag{flags.Effort()}, command.Without(flags.Order(), "keep-going"), flags.Bounds(), testFlags()),
+		Flags:  slices.Concat(flags.System(), flags.Faults(), []command.Flag{flags.Effort()}, command.Without(flags.Order(), "keep-going"), flags.Bounds(), testFlags(), acceptFlags()),
 		Common: []string{"algo", "faults", "out", "expr", "import"},
 		Action: writeTest,
 	}
@@ -75,6 +77,7 @@ func writeTest(c *command.Call) error {
 	}
 	path := pathToTest(c)
 	sys := flags.ReadSystem(c, path.Setting)
+	termsOf(c) // a mistake must show before the search
 	c.Default("out", "-")
 	out := output.Open(c, "out")
 	if c.Err() != nil {
@@ -253,6 +256,10 @@ func testOfSearch(c *command.Call, sys *model.System, file *gotest.File) (reason
 	if len(file.Tests) > 0 {
 		return "", nil
 	}
-	c.Status = command.StatusOf(r)
+	if objection := setStatus(c, r); objection != "" {
+		for _, line := range append(caveats.Lines(r.Caveats), objection) {
+			c.Logf("%s", line)
+		}
+	}
 	return report.Verdict(r), nil
 }

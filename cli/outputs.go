@@ -112,7 +112,7 @@ func addStory(c *command.Call, r *explorer.Report, sys *model.System) {
 // deliverSearch writes the outputs of a search.
 func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *model.System, lines commandLines) error {
 	commands := lines.ofReport(r)
-	commands.StrictFailure = setStatus(c, r)
+	commands.Objection = setStatus(c, r)
 	algorithm, err := c.Algorithm(sys.Name)
 	if err != nil {
 		return err
@@ -130,7 +130,7 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 		func(w io.Writer) error { return graphviz.SVG(ctx, w, diagramOf(c, r, false)) },
 		func(w io.Writer) error { return graphviz.PNG(ctx, w, diagramOf(c, r, false)) })
 	maps.Copy(contents, output.Contents{
-		"junit":    func(w io.Writer) error { return report.JUnit(w, r, sys, text(), commands.StrictFailure) },
+		"junit":    func(w io.Writer) error { return report.JUnit(w, r, sys, text(), commands.Objection) },
 		"sarif":    func(w io.Writer) error { return report.SARIF(w, r, sys, algorithm) },
 		"markdown": func(w io.Writer) error { return report.Markdown(w, r, sys, text()) },
 		"html": func(w io.Writer) error {

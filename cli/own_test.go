@@ -150,5 +150,5 @@ func TestASearchBeginsAtTheStateBeforeARealPanic(t *testing.T) {
 		t.Fatal("the node has not panicked")
 	}
 	fixed := []model.Algorithm{{Name: "shares", Make: func(model.Config) model.System { return sharing(sharer{isFixed: true}) }}}
-	runOwn(t, fixed, 0, "explore", "--from", filepath.Join(traces, "agent-1.jsonl")+"@2")
+	runOwn(t, fixed, 0, "explore", "--accept", "untested", "--from", filepath.Join(traces, "agent-1.jsonl")+"@2")
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/internal/harness/debug"
+	"github.com/caulk-go/caulk/internal/harness/pass"
 	"github.com/caulk-go/caulk/internal/harness/recheck"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
@@ -36,7 +37,8 @@ Exit status:
   0    fixed: nothing fails on the whole path, or in the search
   1    still fails: a property fails, an agent halts or a handler panics
   125  diverged: a move is no longer possible, and the possible moves are
-       listed; or the search cannot decide
+       listed; or the search cannot decide, or has a caveat that --accept
+       does not name
   2    bad usage, not a path, or the path's property no longer exists
 
 For git bisect run, add --leave-out: a fix often makes a move impossible, and without that flag the path then diverges on every correct commit.`,
@@ -44,7 +46,7 @@ For git bisect run, add --leave-out: a fix often makes a move impossible, and wi
 		Flags: slices.Concat(flags.System(), flags.Faults(), []command.Flag{
 			{Name: "leave-out", Category: "The path", Doc: "skip moves that are no longer possible, unless none is possible"},
 			{Name: "debug", Category: "The path", Doc: "print each move, and then call its handler exactly once, without a time limit; the exit status is 1 or 125"},
-		}, command.Without(flags.Bounds(), "property", "depth", "handler-time"), replayOutputs(), command.Without(reportFlags(), "json")),
+		}, command.Without(flags.Bounds(), "property", "depth", "handler-time"), replayOutputs(), acceptFlags(), command.Without(reportFlags(), "json")),
 		Common: []string{"algo", "leave-out", "debug", "svg", "html", "verbose"},
 		Action: replay,
 	}
@@ -62,6 +64,7 @@ func replay(c *command.Call) error {
 		path = withMaxBehind(path, *sys.MaxBehind)
 	}
 	options := recheck.Options{LeaveOut: c.Bool("leave-out"), Search: flags.ReadSearch(c, sys)}
+	terms := termsOf(c)
 	checkReplayGraph(c)
 	checkDebug(c, sys)
 	out := output.Open(c, "dot", "svg", "png", "sequence", "html")
@@ -83,18 +86,28 @@ func replay(c *command.Call) error {
 	}
 	r, err := recheck.Path(c.Context, sys, path, options)
 	meter.Clear()
+	if err == nil && r.Verdict == trace.Fixed {
+		err = checkPurity(c, sys)
+	}
 	if err != nil {
 		return err
 	}
 	c.Status = map[trace.Verdict]int{trace.Fixed: command.StatusOK, trace.StillFails: command.StatusViolated, trace.Diverged: command.StatusDiverged}[r.Verdict]
+	objection := ""
+	if r.Verdict == trace.Fixed && r.Search != nil {
+		objection = pass.Judge(r.Search, terms).AtCommand()
+	}
+	if objection != "" {
+		c.Status = command.StatusDiverged
+	}
 	pictures, err := replayPictures(c, sys, path, r, func() string {
 		var page terminal.Page
-		report.WriteReplay(&page, sys, r)
+		report.WriteReplay(&page, sys, r, objection)
 		return page.String()
 	})
 	return errors.Join(err, out.Deliver(nil, pictures, func(page *terminal.Page) {
 		meter.Show(time.Since(began), "describing "+printable.Plural(int64(len(r.Replay.Made)), "move")) // this calls their handlers again
-		report.WriteReplay(page, sys, r)
+		report.WriteReplay(page, sys, r, objection)
 		meter.Clear()
 	}))
 }

@@ -32,13 +32,14 @@ Exit status:
 
   0  the run is a behaviour of the model, no property fails, and the history is
      linearizable
-  1  one of these is false, or an agent's code misbehaves
+  1  one of these is false, an agent's code misbehaves, or no request was answered
   2  bad usage, or a node could not run
   3  interrupted, after a check of the run so far; or an agent has halted; or the
      check is incomplete, for instance because the history is too long`,
 		Details: `--kill kills a node for good, as kill -9 does. --restart kills it and starts it again with its disk, --wipe without it. Some algorithms have other default parameters on a real network: the command algos NAME lists them.`,
 		Flags: slices.Concat(flags.System(), flags.Run(), flags.Links(), []command.Flag{
 			{Name: "history", Category: outputCategory, Value: "FILE", Doc: "an HTML page with the clients' history"},
+			{Name: "accept", Category: outputCategory, Value: "untested", Doc: "let a run pass in which no request was answered"},
 		}, reportFlags()),
 		Common: []string{"algo", "agents", "param", "duration", "clients", "faults", "kill", "restart", "drop", "dir", "history"},
 		Action: runCluster,
@@ -60,6 +61,9 @@ func runCluster(c *command.Call) (err error) {
 	if c.IsSet("history") && (o.Clients == 0 || !cluster.Serves(&o.System)) {
 		c.Failf("--history: there is none, because no client sends put or get requests")
 	}
+	if c.IsSet("accept") && c.String("accept") != cluster.Untested {
+		c.Failf("--accept %s: a run can only accept %s", c.String("accept"), cluster.Untested)
+	}
 	out := output.Open(c, "json", "history")
 	if c.Err() != nil {
 		return c.Err()
@@ -78,8 +82,9 @@ func runCluster(c *command.Call) (err error) {
 	meter := watch(c, &o)
 	r, err := cluster.Run(c.Context, o)
 	meter.Clear()
+	passes := err == nil && (r.Verdict == string(validate.Valid) || r.Verdict == c.String("accept"))
 	if c.String("dir") == "" {
-		if err == nil && r.Verdict == string(validate.Valid) {
+		if passes {
 			os.RemoveAll(o.Dir)
 		} else if os.Remove(o.Dir) != nil { // it is not empty
 			o.Log("the data and traces of the nodes are in " + o.Dir)
@@ -88,14 +93,11 @@ func runCluster(c *command.Call) (err error) {
 	if err != nil {
 		return err
 	}
-	switch r.Verdict {
-	case string(validate.Valid):
-		if c.Context.Err() != nil {
-			c.Status = command.StatusEnded
-		}
-	case cluster.Halted, cluster.Unknown:
+	isInterrupted := c.Context.Err() != nil && (passes || r.Verdict == cluster.Untested)
+	switch {
+	case isInterrupted, r.Verdict == cluster.Halted, r.Verdict == cluster.Unknown:
 		c.Status = command.StatusEnded
-	default:
+	case !passes:
 		c.Status = command.StatusViolated
 	}
 	contents := output.Contents{"history": func(w io.Writer) error { _, err := history.WriteTo(w); return err }}

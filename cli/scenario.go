@@ -7,6 +7,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -40,6 +41,9 @@ func notWithEffort() []string {
 func useScenario(c *command.Call, s *servicetest.Scenario) {
 	if !c.Has("property") && len(s.Properties) > 0 {
 		c.Algorithms[0] = withOnly(c.Algorithms[0], s.Properties)
+	}
+	for _, caveat := range s.Accept {
+		c.Add("accept", strings.TrimSuffix(string(caveat.Kind)+"="+caveats.NameOf(caveat), "="))
 	}
 	var replaced []string
 	switch {

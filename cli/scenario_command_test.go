@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"os"
@@ -27,7 +28,7 @@ func TestCommandsInAScenario(t *testing.T) {
 	sys.Wipe = []model.ID{3}
 	test := servicetest.Test{
 		Name:     "TestMark/wipe",
-		Scenario: &servicetest.Scenario{Setting: trace.SettingOf(&sys), Flags: []string{"--depth", "3"}},
+		Scenario: &servicetest.Scenario{Setting: trace.SettingOf(&sys), Flags: []string{"--depth", "3"}, CheckPurity: func(context.Context) error { return nil }},
 		Open: func(name string, _ time.Duration) (model.Algorithm, func(), error) {
 			named := *a
 			named.Name = name

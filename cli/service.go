@@ -43,6 +43,7 @@ func runOnService(test servicetest.Test) int {
 		setting := test.Scenario.Setting
 		setting.Algo = line[0]
 		p.Subject = scenarioSubject{defaults: &setting}
+		p.CheckPurity = func(ctx context.Context, _ *model.System) error { return test.Scenario.CheckPurity(ctx) }
 		ctx = children.With(ctx, test.Name, children.OfTest(flag.Lookup("test.run").Value.String()))
 	}
 	for _, cmd := range p.Commands {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/cli/internal/report"
@@ -28,8 +29,11 @@ func diffTwins(c *command.Call, older, newer *model.System, o explorer.Options) 
 	o.CheapLabels = true
 	resume := c.Watchdog.Pause()
 	meter := showProgress(c, &o, "")
-	r, err := explorer.ExploreTwins(c.Context, twinOf(older), twinOf(newer), o)
+	r, err := explorer.ExploreTwins(searchContext(c), twinOf(older), twinOf(newer), o)
 	meter.Clear()
+	if err == nil {
+		err = cmp.Or(checkPurity(c, older), checkPurity(c, newer))
+	}
 	resume()
 	if err != nil {
 		return err
@@ -38,7 +42,7 @@ func diffTwins(c *command.Call, older, newer *model.System, o explorer.Options) 
 	commands.Twin = wording.Twin{Of: r, Sizes: wording.SizesOf(twinOf(older), twinOf(newer))}
 	c.Status = command.StatusEnded // without a bug, nothing shows that it is fixed
 	if r.Fixed != nil {
-		commands.StrictFailure = setStatus(c, r.Fixed)
+		commands.Objection = setStatus(c, r.Fixed)
 		addStory(c, r.Fixed, newer)
 	}
 	addStory(c, r.Broken, older)

@@ -52,7 +52,9 @@ Exit status:
 func validateTraces(c *command.Call) error {
 	out := output.Open(c, "json")
 	setting, files, err := validate.Setting(c.Args)
-	if !c.Check(err) {
+	c.Check(err)
+	out.ProtectInputs(files...)
+	if c.Err() != nil {
 		return c.Err()
 	}
 	warnOfFilesLeftOut(c, files)

@@ -136,6 +136,8 @@ type cluster struct {
 	commits   int
 	failures  []Failure
 	phase     atomic.Value // the current phase, a string
+
+	hasRefused atomic.Bool // an agent has answered that an input is not possible in its state
 }
 
 // reportProgress reports the progress until end is called.

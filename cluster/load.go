@@ -168,6 +168,9 @@ func (c *cluster) send(ctx context.Context, n *node, path string, fields map[str
 		return false
 	}
 	defer response.Body.Close()
+	if response.StatusCode == http.StatusConflict {
+		c.hasRefused.Store(true)
+	}
 	text, err := io.ReadAll(io.LimitReader(response.Body, 64<<20))
 	return err == nil && response.StatusCode == http.StatusOK && json.Unmarshal(text, answer) == nil
 }

@@ -29,7 +29,7 @@ type Report struct {
 	History      *History       `json:"history"` // nil if no agent is a model.Server
 	Latency      Latency        `json:"latency_ms"`
 	Failures     []Failure      `json:"failures"` // in order of time; not nil
-	Verdict      string         `json:"verdict"`  // valid, invalid, violated, not linearizable, failed, halted or unknown
+	Verdict      string         `json:"verdict"`  // valid, invalid, violated, not linearizable, failed, halted, unknown or untested
 
 	Validation *validate.Report `json:"validation"` // the complete report of the traces
 }
@@ -50,9 +50,10 @@ type Latency struct {
 // The verdicts in addition to those of package validate.
 const (
 	NotLinearizable = "not linearizable"
-	Failed          = "failed"  // the code of an agent has failed
-	Halted          = "halted"  // an agent has halted
-	Unknown         = "unknown" // it is not known whether all properties hold, or whether the history is linearizable
+	Failed          = "failed"   // the code of an agent has failed
+	Halted          = "halted"   // an agent has halted
+	Unknown         = "unknown"  // it is not known whether all properties hold, or whether the history is linearizable
+	Untested        = "untested" // clients have sent requests, but none was answered
 )
 
 func (c *cluster) report(l *load, took time.Duration) (*Report, error) {
@@ -75,6 +76,9 @@ func (c *cluster) report(l *load, took time.Duration) (*Report, error) {
 		}
 	}
 	r.Lost, r.Verdict = r.Operations-r.Acknowledged, r.verdict()
+	if isSilent := r.Operations > 0 && r.Acknowledged == 0 && !c.hasRefused.Load(); isSilent && r.Verdict == string(validate.Valid) {
+		r.Verdict = Untested
+	}
 	return r, nil
 }
 

@@ -120,7 +120,7 @@ func TestCheckpointsOfOtherSearches(t *testing.T) {
 		{change(func(s *model.System) { s.Network = model.Set }), explorer.Options{}, "it was written with --network bag, not --network set"},
 		{change(func(s *model.System) { s.Starts = map[model.ID]string{1: "x", 2: "y z"} }), explorer.Options{}, "it was written with --start 1=x, not --start 1=x --start '2=y z'"},
 		{change(func(s *model.System) { s.Params = map[string]int{"n": 1} }), explorer.Options{}, "it was written without --param n=1: remove this flag"},
-		{change(func(s *model.System) { s.Properties = s.Properties[:1] }), explorer.Options{}, `it was written with the properties ["consistent" "more"], not ["consistent"]`},
+		{sys, explorer.Options{Properties: []string{"consistent"}}, `it was written with the properties ["consistent" "more"], not ["consistent"]`},
 		{sys, explorer.Options{Properties: []string{}}, `it was written with the properties ["consistent" "more"], not (none)`},
 		{sys, explorer.Options{KeepGoing: true}, "it was written without --keep-going: remove this flag"},
 	} {

@@ -59,6 +59,9 @@ func resumable(t *testing.T) map[string]struct {
 func cutAt(t *testing.T, sys model.System, o explorer.Options, states int64, file string) *explorer.Report {
 	t.Helper()
 	o.MaxStates, o.Checkpoint = states, file
+	if o.Resume != file {
+		_ = os.Remove(file) // it need not exist
+	}
 	r := explore(t, sys, o)
 	if _, err := os.Stat(file); err != nil {
 		t.Fatalf("the search was cut after %d states, and there is no checkpoint: %v", r.States, err)
@@ -201,6 +204,9 @@ func interruptAt(t *testing.T, name string, after int, o explorer.Options, file 
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	o.Checkpoint = file
+	if o.Resume != file {
+		_ = os.Remove(file) // it need not exist
+	}
 	r, err := explorer.Explore(ctx, hooked(func() {
 		if calls++; calls == after {
 			cancel()

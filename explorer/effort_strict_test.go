@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/pass"
 	"github.com/caulk-go/caulk/internal/longtest"
-	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -38,16 +38,12 @@ func TestOnlyACaveatThatFailsATestGetsTheLoanRepaid(t *testing.T) {
 
 	// The last slice can go beyond the limit. The loan is up to two fifths of the effort.
 	const mostUnpaid, leastRepaid = 1.05, 1.15
-	lenient := spentIn(t.Context())
-	if lenient > mostUnpaid {
-		t.Errorf("a test that is not strict spends %v efforts, want at most %v", lenient, mostUnpaid)
-	}
 	accepted := []explorer.Caveat{{Kind: explorer.CaveatUnreached, Property: "negative"}}
-	accepting := spentIn(caveats.Strict(t.Context(), accepted))
-	if accepting != lenient {
-		t.Errorf("a test that accepts the caveat spends %v efforts, want %v", accepting, lenient)
+	accepting := spentIn(pass.Terms{Accept: accepted}.With(t.Context()))
+	if accepting > mostUnpaid {
+		t.Errorf("a test that accepts the caveat spends %v efforts, want at most %v", accepting, mostUnpaid)
 	}
-	failing := spentIn(caveats.Strict(t.Context(), nil))
+	failing := spentIn(t.Context())
 	if failing < leastRepaid {
 		t.Errorf("a test that the caveat fails spends %v efforts, want at least %v", failing, leastRepaid)
 	}

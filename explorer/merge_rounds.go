@@ -3,6 +3,7 @@ package explorer
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -111,9 +112,42 @@ func (r *Report) addShard(shard *Report) {
 		}
 		return
 	}
+	r.addStallsOf(shard)
 	r.Effort.LacksMemory = r.Effort.LacksMemory || shard.Effort.LacksMemory
 	if early := shard.EndedBy(); early.IsEarly() && !r.EndedBy().IsEarly() {
 		r.Bounds = append(r.Bounds, early)
+	}
+}
+
+// addStallsOf adds the stalls of another shard, for each property that has none from a lower round.
+func (r *Report) addStallsOf(shard *Report) {
+	e, rounds := r.Effort, r.Effort.Rounds
+	rank := func(property string) int {
+		return slices.IndexFunc(r.Properties, func(p PropertyReport) bool { return p.Name == property })
+	}
+	for _, s := range shard.Effort.Stalls {
+		known := slices.IndexFunc(e.Stalls, func(own Stall) bool { return own.Property == s.Property })
+		round, isOfRound := shard.Effort.Rounds.Stalls[s.Property]
+		if known >= 0 && (!isOfRound || rounds.Stalls[s.Property] <= round) {
+			continue
+		}
+		if isOfRound {
+			all := map[string]int{}
+			maps.Copy(all, rounds.Stalls)
+			all[s.Property], rounds.Stalls = round, all
+		}
+		e.Stalls = slices.Clone(e.Stalls)
+		if known >= 0 {
+			e.Stalls[known] = s
+			continue
+		}
+		e.Stalls = append(e.Stalls, s)
+		slices.SortFunc(e.Stalls, func(a, b Stall) int { return cmp.Compare(rank(a.Property), rank(b.Property)) })
+		for _, c := range shard.Caveats {
+			if c.Kind == CaveatStall && c.Property == s.Property {
+				r.Caveats = append(slices.Clip(r.Caveats), c)
+			}
+		}
 	}
 }
 

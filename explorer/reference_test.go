@@ -150,7 +150,7 @@ func distinct(s *model.System, m model.Message[any]) model.Message[any] {
 // outcomes makes the moves of a kind that an agent has, about a message or
 // none, after which the rest is in flight and what they send.
 func (w world) outcomes(s *model.System, kind model.MoveKind, id model.ID, about *model.Message[any], rest []model.Message[any]) []moved {
-	at := model.Site{Node: s.Node(id), Self: id, Agents: len(s.Agents), SlowRestarts: s.SlowRestarts}
+	at := model.SiteOf(s, id, s.Node(id), nil)
 	var m model.Message[any]
 	if about != nil {
 		m = *about

@@ -83,6 +83,9 @@ func (c *Comparison) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 
 // upgraded returns the caveats of today that say the same as a stored one.
 func (c Caveat) upgraded() []Caveat {
+	if c.Kind == CaveatUnprovedLiveness || c.Kind == CaveatIdleTimer && strings.Contains(c.Text, ", as far as the search went: ") {
+		c.IsOfSample = true // up to v0.2.0, only the text says so
+	}
 	switch {
 	case c.Kind == CaveatIdleTimer && c.Timer == "":
 		return c.byTimer()
@@ -140,7 +143,7 @@ func (c Caveat) byTimer() (caveats []Caveat) {
 	_, cure, _ := strings.Cut(c.Text, " expire: ")
 	for _, name := range slices.Sorted(maps.Keys(owners)) {
 		text := fmt.Sprintf("no run lets the timer %q of %s expire: %s", name, printable.Enumerate(owners[name], "or"), cure)
-		caveats = append(caveats, Caveat{Kind: c.Kind, Timer: name, Subject: strings.Join(owners[name], ", "), Text: text})
+		caveats = append(caveats, Caveat{Kind: c.Kind, Timer: name, Subject: strings.Join(owners[name], ", "), Text: text, IsOfSample: c.IsOfSample})
 	}
 	return caveats
 }

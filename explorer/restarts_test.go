@@ -2,51 +2,106 @@ package explorer_test
 
 import (
 	"errors"
-	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
 )
 
-// repairer writes in Restart, but only after a step was interrupted.
-type repairer struct{ bufferedWriter }
+// compactor empties its first file into the second at a restart. It does so in two writes, and one of
+// their orders leaves a moment in which both files are empty.
+type compactor struct {
+	scripted[files, ticket]
+	deletesFirst bool
+}
 
-func (repairer) Restart(_ model.ID, _ []model.ID, _ int, disk files) (files, []model.Message[ticket]) {
-	if disk.First != disk.Second {
-		return files{2, 2}, nil
+func (compactor) Fresh(model.ID, []model.ID, int) (files, []model.Message[ticket]) {
+	return files{First: 1}, nil
+}
+
+func (compactor) Persist(s files) files      { return s }
+func (compactor) PowerFailure(files) []files { return nil }
+
+func (compactor) Restart(_ model.ID, _ []model.ID, _ int, disk files) (files, []model.Message[ticket]) {
+	return files{Second: max(disk.First, disk.Second)}, nil
+}
+
+func (c compactor) Writes(before, after files) []files {
+	if c.deletesFirst {
+		return []files{{after.First, before.Second}}
 	}
+	return []files{{before.First, after.Second}}
+}
+
+// fragile loses its data only if two restarts in a row are interrupted. Second counts these.
+type fragile struct{ compactor }
+
+func (fragile) Restart(_ model.ID, _ []model.ID, _ int, disk files) (files, []model.Message[ticket]) {
+	return files{First: disk.First}, nil
+}
+
+func (fragile) DescribesRewrites() {}
+
+func (fragile) Writes(before, _ files) []files {
+	if before.Second > 0 {
+		return []files{{}}
+	}
+	return []files{{before.First, 1}}
+}
+
+// sloppy has Write in place of Writes.
+type sloppy struct{ scripted[files, ticket] }
+
+func (sloppy) Persist(s files) files    { return s }
+func (sloppy) Write(_, _ files) []files { return nil }
+
+func (sloppy) Restart(_ model.ID, _ []model.ID, _ int, disk files) (files, []model.Message[ticket]) {
 	return disk, nil
 }
 
-func TestVerdictNamesWritesOfRestart(t *testing.T) {
+func TestAMisspeltWritesIsACaveat(t *testing.T) {
+	fine := model.Always("fine", func(model.View) error { return nil })
+	r := explore(t, model.System{Agents: []model.Node{model.Of(sloppy{})}, Restart: []model.ID{1}, Properties: []model.Property{fine}}, explorer.Options{})
+	if len(r.Caveats) != 1 || !strings.Contains(r.Caveats[0].Text, "no method Writes, so the faults of its method Write never happen") {
+		t.Errorf("the caveats are %+v", r.Caveats)
+	}
+}
+
+func TestAFaultInterruptsRestart(t *testing.T) {
 	type budgets = map[model.Budget]int
-	var receives, acts bufferedWriter
-	receives.receive = func(files, model.Message[ticket]) (files, []model.Message[ticket]) { return files{1, 1}, nil }
-	acts.actions = action("save", func(s files) (files, []model.Message[ticket], bool) { return files{1, 1}, nil, s.First == 0 })
-	named := []string{"no second fault interrupts the writes of Restart in agent 2"}
+	broken := model.Of(compactor{deletesFirst: true})
 	for name, c := range map[string]struct {
 		agent   model.Node
 		budgets budgets
-		want    []string
+		isSlow  bool
+		label   string // of the move that loses the data; empty: none does
 	}{
-		"two restarts":       {model.Of(repairer{receives}), budgets{model.Restarts: 2}, named},
-		"after an action":    {model.Of(repairer{acts}), budgets{model.Restarts: 2}, named},
-		"no limit":           {model.Named("store", model.Of(repairer{receives})), nil, named},
-		"one of each":        {model.Of(repairer{receives}), budgets{model.Restarts: 1, model.PowerFailures: 1}, named},
-		"two power failures": {model.Of(repairer{receives}), budgets{model.Restarts: 0, model.PowerFailures: 2}, named},
-		"one restart":        {model.Of(repairer{receives}), budgets{model.Restarts: 1}, nil},
-		"nothing to repair":  {model.Of(repairer{}), budgets{model.Restarts: 2}, nil},
-		"Restart only reads": {model.Of(receives), budgets{model.Restarts: 2, model.PowerFailures: 2}, nil},
+		"one restart":        {broken, budgets{model.Restarts: 1}, false, ""},
+		"one power failure":  {broken, budgets{model.Restarts: 0, model.PowerFailures: 1}, false, ""},
+		"the right order":    {model.Of(compactor{}), nil, false, ""},
+		"two restarts":       {broken, budgets{model.Restarts: 2}, false, "Restart 1 and in its restart is interrupted after write 1"},
+		"slow restarts":      {broken, budgets{model.Restarts: 2}, true, "Restart 1 and in its restart is interrupted after write 1"},
+		"no limit":           {model.Named("store", broken), nil, false, "Restart 1 and in its restart is interrupted after write 1"},
+		"one of each":        {broken, budgets{model.Restarts: 1, model.PowerFailures: 1}, false, "and in its restart"},
+		"two power failures": {broken, budgets{model.Restarts: 0, model.PowerFailures: 2}, false, "1: loses power and in its restart loses power after write 1"},
+		"two are too few":    {model.Of(fragile{}), budgets{model.Restarts: 2}, false, ""},
+		"three in a row":     {model.Of(fragile{}), budgets{model.Restarts: 3}, false, "after write 1 and in its restart"},
 	} {
-		sys := writes(writer{}, 0)
-		sys.Agents[1], sys.Budgets = c.agent, c.budgets
-		file := filepath.Join(t.TempDir(), "search")
-		cutAt(t, sys, explorer.Options{}, explore(t, sys, explorer.Options{}).States-1, file)
-		for _, o := range append(searches(), explorer.Options{Resume: file}) {
-			if r := explore(t, sys, o); !slices.Equal(r.Assumptions, c.want) {
-				t.Errorf("%s, %s: the assumptions are %q, not %q", name, o.Search, r.Assumptions, c.want)
+		stays := model.Always("the data stays", func(v model.View) error {
+			if model.StateOf[files](v, 1) == (files{}) {
+				return errors.New("both files are empty")
+			}
+			return nil
+		})
+		sys := model.System{Agents: []model.Node{c.agent}, Restart: []model.ID{1}, Budgets: c.budgets, SlowRestarts: c.isSlow, Properties: []model.Property{stays}}
+		for _, o := range append(searches(), explorer.Options{Effort: 1}) {
+			r := explore(t, sys, o)
+			isFound := r.Violation != nil && slices.ContainsFunc(r.Violation.Path, func(s trace.Step) bool { return strings.Contains(s.Label, c.label) })
+			if isFound != (c.label != "") {
+				t.Errorf("%s, %s: %s, with the violation %+v", name, o.Search, r.Verdict, r.Violation)
 			}
 		}
 	}

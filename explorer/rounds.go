@@ -4,6 +4,7 @@ import (
 	"errors"
 	"maps"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/rounds"
@@ -20,7 +21,9 @@ type Rounds struct {
 	// Found is the round with the violation, or nil. If it is set, the counts below are zero, because
 	// workers and shards have got beyond that round by different amounts.
 	Found   *int `json:"found,omitempty"`
-	Stalled *int `json:"stalled,omitempty"` // the round that has added a stall, or nil
+	Stalled *int `json:"stalled,omitempty"` // the lowest round that has added a stall, or nil
+
+	Stalls map[string]int `json:"stalls,omitempty"` // by property, the round that has added its stall
 
 	// These are of the shards of this report.
 	Made     int              `json:"made"` // without the rounds that a limit has ended
@@ -80,7 +83,11 @@ func (x *spender) spendInRounds(mode mode) (*Report, error) {
 	first := x.thousandths(answer.Spent)
 	r.Effort.Spent = spentShare(first, r.Effort.Amount)
 	if summary != nil {
-		r.Effort.Rounds = &Rounds{All: plan.End, Found: summary.Found, Stalled: summary.Stalled, FirstWork: first}
+		r.Effort.Rounds = &Rounds{All: plan.End, Found: summary.Found, FirstWork: first}
+		if len(summary.Stalls) > 0 {
+			r.Effort.Rounds.Stalls = summary.Stalls
+			r.Effort.Rounds.Stalled = new(slices.Min(slices.Collect(maps.Values(summary.Stalls)))) //tidy:unordered the minimum does not depend on the order
+		}
 		r.Effort.addRounds(Rounds{Made: summary.Made, Moves: summary.Moves, FairRuns: summary.Runs, Work: summary.Thousandths}, summary.Deepest)
 	}
 	return r, nil

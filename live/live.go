@@ -152,7 +152,7 @@ type Nodes[N, M any] struct {
 	table    map[State[N]]*entry[N]
 	outcomes map[transition[N]]State[N]
 	steps    map[[2]State[N]]written // the last step between two states, if Adapter.Writes is set
-	writes   int                     // of the last step
+	writes   count                   // of the last step
 	recent   []*entry[N]             // the entries whose objects are in memory, the oldest first
 	failure  error                   // the error that ended the search
 }

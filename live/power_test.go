@@ -2,6 +2,8 @@ package live_test
 
 import (
 	"errors"
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -62,7 +64,7 @@ func TestPowerFailsWithinAStep(t *testing.T) {
 	})
 }
 
-func TestVerdictNamesWritesOfRestart(t *testing.T) {
+func TestAFaultInterruptsRestart(t *testing.T) {
 	replace := func(f *folder) *folder {
 		f.syncFirst(nil)
 		return f
@@ -72,27 +74,33 @@ func TestVerdictNamesWritesOfRestart(t *testing.T) {
 		return f
 	}
 	for name, c := range map[string]struct {
-		restart     func(old *folder) *folder
-		assumptions int
+		restart func(old *folder) *folder
+		says    string // the verdict, or a part of the error; the system has no messages, so it is untested at best
 	}{
-		"the old counter": {replace, 1},
-		"a new counter":   {func(*folder) *folder { return replace(&folder{}) }, 1},
-		"both counters":   {func(old *folder) *folder { return writeOnce(&folder{written: writeOnce(old).written}) }, 1},
-		"one write":       {writeOnce, 0},
-		"no write":        {func(old *folder) *folder { return new(*old) }, 0},
+		"the old counter": {replace, "violated"},
+		"a new counter":   {func(*folder) *folder { return replace(&folder{}) }, "a copy of the storage"},
+		"both counters":   {func(old *folder) *folder { return writeOnce(&folder{written: writeOnce(old).written}) }, "a copy of the storage"},
+		"one write":       {writeOnce, "untested"},
+		"no write":        {func(old *folder) *folder { return new(*old) }, "untested"},
 	} {
 		nodes := live.New(live.Adapter[folder, letter]{
-			New:     func(model.ID, []model.ID) *folder { return replace(&folder{}) },
-			Restart: func(_ model.ID, _ []model.ID, old *folder) *folder { return c.restart(old) },
-			Writes:  func(f *folder) *live.Writes { return &f.writes },
+			New: func(model.ID, []model.ID) *folder { return &folder{} },
+			Restart: func(_ model.ID, _ []model.ID, old *folder) *folder {
+				if name == "the old counter" && old.written && !old.oldDeleted {
+					panic("the replacement is half done")
+				}
+				return c.restart(old)
+			},
+			Writes: func(f *folder) *live.Writes { return &f.writes },
 		})
-		sys := model.System{Agents: nodes.Agents(1), Restart: []model.ID{1}}
+		sys := model.System{Agents: nodes.Agents(1), Restart: []model.ID{1}, Properties: []model.Property{model.Always("fine", func(model.View) error { return nil })}}
 		r, err := explorer.Explore(t.Context(), sys, explorer.Options{})
-		if err != nil {
-			t.Fatal(err)
+		said := fmt.Sprint(err)
+		if err == nil {
+			said = string(r.Verdict)
 		}
-		if len(r.Assumptions) != c.assumptions {
-			t.Errorf("%s: the assumptions are %q; want %d", name, r.Assumptions, c.assumptions)
+		if !strings.Contains(said, c.says) {
+			t.Errorf("%s: %s; want %q", name, said, c.says)
 		}
 	}
 }

@@ -27,15 +27,14 @@ func (n *Nodes[N, M]) apply(object *N, in input, send Send[M]) (next *N) {
 	if n.adapter.Writes == nil || in.cause < restarts {
 		return n.dispatch(object, in, send)
 	}
-	if in.cause == restarts {
-		next, n.writes = countWrites(n.adapter.Writes, object, func() *N { return n.dispatch(object, in, send) })
-		return next
-	}
 	next = object
 	w := n.adapter.Writes(object)
 	*w = Writes{last: writeCount(in.writes)}
 	defer func() {
-		n.writes = int(w.done)
+		n.writes = count{done: int(w.done)}
+		if own := n.adapter.Writes(next); own != w { // Restart has made another counter
+			n.writes.elsewhere = int(own.done)
+		}
 		*w = Writes{}
 		if in.writes > 0 {
 			if r := recover(); r != nil && r != any(crash{}) {
@@ -46,30 +45,22 @@ func (n *Nodes[N, M]) apply(object *N, in input, send Send[M]) (next *N) {
 	return n.dispatch(object, in, send)
 }
 
-// countWrites calls restart, and counts its writes. The new object can have the old counter, or another.
-func countWrites[N any](counter func(*N) *Writes, old *N, restart func() *N) (object *N, writes int) {
-	before := counter(old)
-	*before = Writes{}
-	object = restart()
-	if after := counter(object); after != before {
-		return object, int(before.done + after.done)
-	}
-	return object, int(before.done)
-}
-
-// WritesInRestart implements model.Node. As in a step, the last write counts only if power can fail.
-func (a node[N, M]) WritesInRestart(kept, after any) bool {
-	a.nodes.running.Lock()
-	defer a.nodes.running.Unlock()
-	writes := a.nodes.steps[[2]State[N]{kept.(State[N]), after.(State[N])}].writes
-	return writes > 1 || writes == 1 && a.Buffers()
-}
-
 // written is a step, with the number of its writes.
 type written struct {
 	input  input
-	writes int
+	writes count
 }
+
+// count contains the writes of a step.
+type count struct {
+	done      int
+	elsewhere int // those that a new object has counted; a crash there would leave no object
+}
+
+// misuse is the value of a panic that is no violation, but a mistake in the adapter; see package call.
+type misuse string
+
+func (m misuse) Misuse() string { return string(m) }
 
 // Writes implements model.Node. It repeats the last step between the two states, with a crash after each
 // write except the last. If power can fail, the last counts too, because a sync can follow it.
@@ -78,8 +69,12 @@ func (a node[N, M]) Writes(before, after any) (disks []any) {
 	a.nodes.running.Lock()
 	step := a.nodes.steps[[2]State[N]{b, after.(State[N])}]
 	a.nodes.running.Unlock()
-	for step.input.writes = 1; step.input.writes <= step.writes; step.input.writes++ {
-		isLast := step.input.writes == step.writes
+	if all := step.writes.done + step.writes.elsewhere; step.writes.elsewhere > 0 && (all > 1 || a.Buffers()) {
+		panic(misuse("Adapter.Restart writes to a copy of the storage, so caulk cannot try a second fault between these writes: " +
+			"let the new object keep the pointer to the storage that has the live.Writes"))
+	}
+	for step.input.writes = 1; step.input.writes <= step.writes.done; step.input.writes++ {
+		isLast := step.input.writes == step.writes.done
 		if isLast && !a.Buffers() {
 			break
 		}

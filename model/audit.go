@@ -10,32 +10,36 @@ import (
 
 func (n *node) AgentType() reflect.Type { return reflect.TypeOf(n.agent) }
 
-func (n *node) IgnoredActions() string {
+func (n *node) Misspelt() audit.Misspelling {
 	t := reflect.TypeOf(n.agent)
 	if t == nil {
-		return ""
+		return audit.Misspelling{}
 	}
-	if _, hasActions := t.MethodByName("Actions"); hasActions {
-		return ""
-	}
+	both := t // it has the methods of the pointer and of the value
 	if t.Kind() != reflect.Pointer {
-		t = reflect.PointerTo(t) // it has the methods of both
+		both = reflect.PointerTo(t)
 	}
-	wanted := takes(t).returns(reflect.SliceOf(n.types.action))
-	for m := range t.Methods() {
-		if m.Type == wanted {
-			return m.Name
+	for _, o := range n.types.methods() {
+		// These add moves, and no ordinary helper has their signatures.
+		addsMoves := o.name == "Actions" || n.Persists() && (o.name == "Writes" || o.name == "PowerFailure")
+		if _, has := t.MethodByName(o.name); has || !addsMoves {
+			continue
+		}
+		for m := range both.Methods() {
+			if withoutReceiver := reflect.Zero(both).Method(m.Index).Type(); withoutReceiver == o.wanted {
+				return audit.Misspelling{Wanted: o.name, Found: m.Name}
+			}
 		}
 	}
-	return ""
+	return audit.Misspelling{}
 }
 
-func (n named) AgentType() reflect.Type    { return audit.AgentType(n.Node) }
-func (n named) IgnoredActions() string     { return audit.IgnoredActions(n.Node) }
-func (n choosing) AgentType() reflect.Type { return audit.AgentType(n.Node) }
-func (n choosing) IgnoredActions() string  { return audit.IgnoredActions(n.Node) }
-func (n named) IgnoredNotices() string     { return audit.IgnoredNotices(n.Node) }
-func (n choosing) IgnoredNotices() string  { return audit.IgnoredNotices(n.Node) }
+func (n named) AgentType() reflect.Type        { return audit.AgentType(n.Node) }
+func (n named) Misspelt() audit.Misspelling    { return audit.Misspelt(n.Node) }
+func (n choosing) AgentType() reflect.Type     { return audit.AgentType(n.Node) }
+func (n choosing) Misspelt() audit.Misspelling { return audit.Misspelt(n.Node) }
+func (n named) IgnoredNotices() string         { return audit.IgnoredNotices(n.Node) }
+func (n choosing) IgnoredNotices() string      { return audit.IgnoredNotices(n.Node) }
 
 func (n *node) Values() []any    { return []any{n.agent} }
 func (n named) Values() []any    { return audit.Values(n.Node) }

@@ -45,7 +45,7 @@
 // The following names are exported because caulk's own packages call them. No model needs them, and a release can change them:
 //
 //	types      Fault, NodeAction, Outcome, Result, Site, Versions
-//	functions  AllBudgets, Begin, Countdowns, Due, Faults, Fresh, MoveKinds, Start, VisibleSender
+//	functions  AllBudgets, Begin, Countdowns, Due, Faults, Fresh, InterruptsRestart, MoveKinds, SiteOf, Start, VisibleSender
 //
 // The same is true of the methods of a Node and of each other method or field whose comment begins by saying so.
 package model

@@ -30,11 +30,6 @@ func (n *node) Writes(before, after any) (disks []any) {
 	return disks
 }
 
-// WritesInRestart counts every change of the disk, because Writer describes only steps.
-func (n *node) WritesInRestart(kept, after any) bool {
-	return !reflect.DeepEqual(n.Persist(kept), n.Persist(after))
-}
-
 func (n *node) Buffers() bool { return n.powerFailure != nil }
 
 func (n *node) PowerFailure(disk any) (others []any) {

@@ -38,13 +38,16 @@ func selected(t *testing.T, variants ...string) (variant string, isCommand bool)
 
 // runCommand runs the caulk command on a system and exits. variant follows the name of the test, and can be empty.
 // Reports leave out the edited parameters.
-func runCommand(t *testing.T, variant string, sys model.System, o explorer.Options, edited ...string) {
+func runCommand(t *testing.T, variant string, sys model.System, o explorer.Options, want Want, purity purityCheck, edited ...string) {
 	t.Helper()
 	setting := trace.SettingOf(&sys)
 	setting.From = "" // the system already has that state
 	t.Fatal(servicetest.Run(servicetest.Test{
-		Name:     t.Name() + variant,
-		Scenario: &servicetest.Scenario{Setting: setting, Flags: searchFlags(o), Properties: o.Properties},
+		Name: t.Name() + variant,
+		Scenario: &servicetest.Scenario{
+			Setting: setting, Flags: searchFlags(o), Properties: o.Properties,
+			Accept: slices.Concat(want.Accept, want.expectedCaveats()), CheckPurity: purity.check,
+		},
 		Open: func(name string, _ time.Duration) (model.Algorithm, func(), error) {
 			return algorithmOf(name, sys, o.Algorithm, edited...), func() {}, nil
 		},

@@ -26,10 +26,12 @@ func upTo(states int64) explorer.Options { return explorer.Options{MaxStates: st
 
 func TestTwins(t *testing.T) {
 	longtest.Require(t)
+	withoutTimeout := holds // the timer of the reader is for a setting with faults
+	withoutTimeout.Accept = []explorer.Caveat{{Kind: explorer.CaveatIdleTimer, Timer: "times out"}}
 	walks := explorer.Options{Search: explorer.Random, Seed: 1, MaxStates: 30_000}
 	scenario.Run(t, []scenario.Case{
 		{Name: "serialread broken", System: serialread.System(false, false), Want: violates("a read settles the write")},
-		{Name: "serialread fixed", System: serialread.System(true, false), Want: holds},
+		{Name: "serialread fixed", System: serialread.System(true, false), Want: withoutTimeout},
 		{Name: "transfer broken", System: transfer.System(false, 2, 1), Want: violates("no stale read")},
 		{Name: "transfer fixed", System: transfer.System(true, 2, 1), Want: holds},
 		{Name: "prevote broken", System: prevote.ByHand(false, prevote.Reported), Want: violates("there is a leader")},

@@ -4,13 +4,13 @@
 //
 //	func TestElection(t *testing.T) {
 //		scenario.Run(t, []scenario.Case{
-//			{Name: "no faults", System: election(), Want: scenario.Want{Verdict: explorer.Holds, Strict: true}},
+//			{Name: "no faults", System: election(), Want: scenario.Want{Verdict: explorer.Holds}},
 //			{Name: "lost disk", System: election(3), Want: scenario.Want{Verdict: explorer.Violated, Property: "one leader"}},
 //		})
 //	}
 //
-// Strict fails a case whose search has checked less than it seems to. Property names the property
-// that must be violated; without it, a handler that panics also passes. Package model explains how to write
+// A case also fails if its search has checked less than it seems to, or finds a violation that the Want does not
+// ask for. Property names the property that must be violated. Package model explains how to write
 // the System, and lists the methods that its agents can have.
 //
 // A case can name an Algorithm in place of a finished System, and Change its network and faults.

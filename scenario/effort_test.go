@@ -66,7 +66,7 @@ func TestASampleMustTestItsProperties(t *testing.T) {
 		proved     map[string]int
 		says       string // empty: the case passes
 	}{
-		"no property":                     {nil, nil, "has no property"},
+		"no property":                     {nil, nil, "there is no property"},
 		"no property, with a proof":       {nil, twoTimeouts, "the verdict is not holds"},
 		"a condition that is never true":  {[]model.Property{always, nowhere}, nil, `"nowhere" was never tested`},
 		"the same with a proof":           {[]model.Property{always, nowhere}, twoTimeouts, "the verdict is not holds"},
@@ -74,7 +74,7 @@ func TestASampleMustTestItsProperties(t *testing.T) {
 		"an end that the proof reaches":   {[]model.Property{atEnd}, twoTimeouts, ""},
 		"liveness without a proof":        {[]model.Property{model.Eventually("never", never)}, nil, "was proved in no setting"},
 		"liveness with a proof":           {[]model.Property{ticks}, twoTimeouts, ""},
-		"a sometimes that is not reached": {[]model.Property{always, unreached.When(never)}, nil, ""},
+		"a sometimes that is not reached": {[]model.Property{always, unreached.When(never)}, nil, "CaveatUnreached"},
 	} {
 		sys := model.System{Agents: []model.Node{model.Of(ticker{})}, Properties: c.properties}
 		failure := check(t.Context(), t, Case{System: sys, Options: explorer.Options{Depth: new(3)}, Want: Want{NoViolation: true, Proved: c.proved}}, time.Minute)
@@ -89,10 +89,11 @@ func TestASampleMustTestItsProperties(t *testing.T) {
 
 func TestASmallerSettingChecksOnlyItsOwnProperties(t *testing.T) {
 	for name, passes := range map[string]bool{"p": true, "another": false} {
-		r := &explorer.Report{Properties: []explorer.PropertyReport{{Name: "p", Kind: model.KindAtEnd.String()}}}
-		ofProof := unchecked(r, []explorer.PropertyReport{{Name: name, Verdict: explorer.Holds}}, nil)
+		r := &explorer.Report{Verdict: explorer.Incomplete, Properties: []explorer.PropertyReport{{Name: "p", Kind: model.KindAtEnd.String()}}}
+		want := Want{NoViolation: true}
+		ofProof := want.judge(r, []explorer.PropertyReport{{Name: name, Verdict: explorer.Holds}}, nil, "Want")
 		r.Effort = &explorer.Effort{Smaller: []explorer.SmallerSetting{{Holds: []string{name}}}}
-		ofEffort := unchecked(r, nil, nil)
+		ofEffort := want.judge(r, nil, nil, "Want")
 		if (ofProof == "") != passes || (ofEffort == "") != passes {
 			t.Errorf("%s holds in a smaller setting: the failures are %q and %q", name, ofProof, ofEffort)
 		}

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 	"testing"
@@ -64,8 +65,10 @@ func TestUntestedIsNotWanted(t *testing.T) {
 		{Want{States: 1}, false},
 		{Want{Verdict: explorer.Holds}, false},
 		{Want{Verdict: explorer.Untested}, true},
+		{Want{Verdict: explorer.Holds, Accept: []explorer.Caveat{{Kind: explorer.CaveatUntested}}}, true},
 	} {
-		failure := mismatch(tt.want, &explorer.Report{Verdict: explorer.Untested, States: 1})
+		r := &explorer.Report{Verdict: explorer.Untested, States: 1}
+		failure := cmp.Or(mismatch(tt.want, r), tt.want.judge(r, nil, nil, "Want"))
 		if (failure == "") != tt.passes || !tt.passes && !strings.Contains(failure, "ntested") {
 			t.Errorf("%+v: %q", tt.want, failure)
 		}

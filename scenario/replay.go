@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/pass"
+	"github.com/caulk-go/caulk/internal/harness/purity"
 	"github.com/caulk-go/caulk/internal/harness/recheck"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
@@ -27,16 +29,16 @@ import (
 // path's property. It also searches if the path no longer leads to an end, or its loop can no
 // longer repeat. The search has a limit of two million states and one minute.
 //
+// The test also fails if that search has a caveat, or leaves the property untested, unless this is accepted; see
+// Want.Accept. A fix can cause that by hiding the agents from the property.
+//
 // If the search cannot decide, or no move is possible, Replay skips the test.
-func Replay[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, path P) {
+func Replay[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, path P, accept ...explorer.Caveat) {
 	t.Helper()
-	checkPath(t, algorithms, path, Want{})
+	checkPath(t, algorithms, path, Want{Accept: accept})
 }
 
-// ReplayStrict is Replay, but it also fails if it needs a search, and the report of that is untested or has a caveat which is not
-// accepted; see Want.Accept. A fix can cause that by hiding the agents from the property.
-//
-// The command caulk test generates tests that call ReplayStrict.
+// ReplayStrict is Replay with Want.Strict. Stored generated tests call it.
 func ReplayStrict[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, path P, accept ...explorer.Caveat) {
 	t.Helper()
 	checkPath(t, algorithms, path, Want{Strict: true, Accept: accept})
@@ -45,6 +47,10 @@ func ReplayStrict[P string | trace.Path](t testing.TB, algorithms []model.Algori
 // checkPath implements Replay. It uses only Strict and Accept of the Want.
 func checkPath(t testing.TB, algorithms []model.Algorithm, path any, want Want) {
 	t.Helper()
+	code := enrollPath(t, algorithms, path)
+	if purity.IsChild() {
+		return
+	}
 	record := beginReplay(t)
 	if text, ok := path.(string); ok {
 		for _, warning := range recheck.IgnoredKeys([]byte(text)) {
@@ -52,6 +58,11 @@ func checkPath(t testing.TB, algorithms []model.Algorithm, path any, want Want) 
 		}
 	}
 	ending, text := judgePath(algorithms, path, want)
+	if ending == replayPasses || ending == replayPassesBySearch {
+		if err := code.inTest(context.Background(), t); err != nil {
+			ending, text = replayFails, "the path cannot be replayed: "+printable.Lines(err.Error())
+		}
+	}
 	record(text, ending == replayFails)
 	switch ending {
 	case replayFails:
@@ -61,6 +72,20 @@ func checkPath(t testing.TB, algorithms []model.Algorithm, path any, want Want) 
 	case replayPassesBySearch:
 		t.Logf("%s", text)
 	}
+}
+
+// enrollPath is enroll for the system of a path. Only a test has children, and judgePath reports the errors.
+func enrollPath(t testing.TB, algorithms []model.Algorithm, path any) purityCheck {
+	test, isTest := t.(*testing.T)
+	p, err := pathOf(path)
+	if !isTest || err != nil {
+		return purityCheck{}
+	}
+	sys, err := systemOf(algorithms, p)
+	if err != nil {
+		return purityCheck{}
+	}
+	return enroll(test, sys.Name, sys)
 }
 
 // replayEnding is what the replay of a path means for its test.
@@ -87,10 +112,10 @@ func judgePath(algorithms []model.Algorithm, path any, want Want) (replayEnding,
 	if len(r.Skipped) > 0 {
 		text += "\nskipped, because no longer possible: " + printable.Line(strings.Join(r.Skipped, ", "))
 	}
-	var open []explorer.Caveat
+	var objections pass.Objections
 	if r.Search != nil {
 		text = strings.Join(append([]string{text}, caveats.Lines(r.Search.Caveats)...), "\n")
-		open = caveats.Unaccepted(r.Search.Caveats, want.Accept)
+		objections = pass.Judge(r.Search, want.terms())
 	}
 	o := r.Replay
 	sys := o.Stepper.System()
@@ -101,13 +126,11 @@ func judgePath(algorithms []model.Algorithm, path any, want Want) (replayEnding,
 		return replayIsUndecided, "the path cannot be followed any more: it " + text
 	case r.Verdict == trace.StillFails:
 		return replayFails, text + "\n" + printable.Lines(describe(r.Search, sys))
-	case want.Strict && r.Search != nil && r.Search.Verdict == explorer.Untested:
-		return replayFails, text + "\nThe test is strict, and fails because the search is untested."
+	case !objections.Passes():
+		const cure = "If the system is meant to be so, let this be the last argument:"
+		return replayFails, fmt.Sprintf("%s\nThe test fails on %s. %s\n    %s...", text, objections.Doubts(), cure, objections.AcceptInGo())
 	case r.Verdict == trace.Diverged:
 		return replayIsUndecided, text + "\nTo search further, give scenario.Run a case with the setting of this path, and with Options.Effort."
-	case want.Strict && len(open) > 0:
-		const cure = "The test is strict, and fails on a caveat. If the system is meant to be so, add the argument"
-		return replayFails, fmt.Sprintf("%s\n%s\n    %s...", text, cure, caveats.InGo(open))
 	case r.Search != nil:
 		return replayPassesBySearch, text
 	}

@@ -76,7 +76,7 @@ func TestReplay(t *testing.T) {
 		}), true, false, "still fails: 1 move had to be left out, and a search finds another path, of 4 moves: consistent: "},
 		"the search cannot decide": {with(func(p *trace.Path) {
 			p.Setting.Algo, p.Setting.Wipe, p.Property = "mark2b", nil, ""
-		}), false, true, "it is not known whether the error is fixed"},
+		}), true, false, "it is not known whether the error is fixed"},
 		"a move is impossible, and it fails all the same": {with(func(p *trace.Path) {
 			p.Steps = append([]trace.Step{{Label: "{Accept;1->2;n=1}"}}, p.Steps...)
 		}), true, false, "still fails at move 4 of 4"},
@@ -170,18 +170,19 @@ func TestReplayOfRuns(t *testing.T) {
 }
 
 // The path is no longer possible, and the search that decides finds agents that halt.
-func TestReplayStrict(t *testing.T) {
+func TestACaveatFailsAReplay(t *testing.T) {
 	p := wiped("mark2b")
 	p.Steps = append([]trace.Step{{Label: "{Accept;1->2;n=1}"}}, p.Steps[:3]...)
-	if r := replay(t, algos.All(), p); r.failed || r.skipped || !strings.Contains(r.said, "\nCaveat (halt): ") {
-		t.Errorf("Replay: %+v", r)
+	for name, replay := range map[string]func(testing.TB, []model.Algorithm, trace.Path, ...explorer.Caveat){
+		"Replay": scenario.Replay[trace.Path], "ReplayStrict": scenario.ReplayStrict[trace.Path],
+	} {
+		r := &recorder{TB: t}
+		replay(r, algos.All(), p)
+		if !r.failed || !strings.Contains(r.said, "\nCaveat (halt): ") || !strings.HasSuffix(r.said, "[]explorer.Caveat{{Kind: explorer.CaveatHalt}}...") {
+			t.Errorf("%s: %+v", name, r)
+		}
+		replay(t, algos.All(), p, []explorer.Caveat{{Kind: explorer.CaveatHalt}}...)
 	}
-	r := &recorder{TB: t}
-	scenario.ReplayStrict(r, algos.All(), p)
-	if !r.failed || !strings.HasSuffix(r.said, "[]explorer.Caveat{{Kind: explorer.CaveatHalt}}...") {
-		t.Errorf("ReplayStrict: %+v", r)
-	}
-	scenario.ReplayStrict(t, algos.All(), p, []explorer.Caveat{{Kind: explorer.CaveatHalt}}...)
 }
 
 func TestReplaysAreInTheSummary(t *testing.T) {

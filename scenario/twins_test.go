@@ -81,12 +81,12 @@ func TestAnotherSettingIsNoFix(t *testing.T) {
 	}
 }
 
-// A real fix can change the property, too, so only a strict test fails.
+// A real fix can change the property, too, so the test can accept that.
 func TestAWeakerPropertyIsACaveat(t *testing.T) {
 	pair := Twins{Broken: upTo(2), Fixed: upTo(9), MustProve: true}
-	wantFailure(t, "not strict", checkTwins(t.Context(), t, pair, time.Minute), "")
-	pair.Strict = true
-	wantFailure(t, "strict", checkTwins(t.Context(), t, pair, time.Minute), "(other-property)")
+	wantFailure(t, "by default", checkTwins(t.Context(), t, pair, time.Minute), "(other-property)")
+	pair.Accept = []explorer.Caveat{{Kind: explorer.CaveatOtherProperty}}
+	wantFailure(t, "accepted", checkTwins(t.Context(), t, pair, time.Minute), "")
 }
 
 // eastern sends itself a time, whose zone it depends on unless it is fixed.

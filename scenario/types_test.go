@@ -46,6 +46,7 @@ func TestAFixMayChangeTheTypesOfStatesAndMessages(t *testing.T) {
 		Broken:    paying(broken, func(n int) int { return n }),
 		Fixed:     paying(fixed, func(a account) int { return a.Sum }),
 		MustProve: true,
+		Accept:    []explorer.Caveat{{Kind: explorer.CaveatLostActivity}}, // the messages of the former type
 	}
 	wantFailure(t, "other types", checkTwins(t.Context(), t, pair, time.Minute), "")
 }

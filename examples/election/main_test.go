@@ -37,7 +37,7 @@ func TestElection(t *testing.T) {
 		{
 			Name:   "nobody forgets",
 			System: system(),
-			Want:   scenario.Want{Verdict: explorer.Holds, Strict: true},
+			Want:   scenario.Want{Verdict: explorer.Holds},
 		},
 		{
 			Name:   "agent 3 forgets whom it voted for",

@@ -8,7 +8,7 @@ import (
 	"github.com/caulk-go/caulk/scenario"
 )
 
-var holds = scenario.Want{Verdict: explorer.Holds, Strict: true}
+var holds = scenario.Want{Verdict: explorer.Holds}
 
 // claimer asks agent 1 for both keys.
 type claimer struct{}

@@ -67,5 +67,5 @@ func TestATraitorPassesOnSignaturesAndForgesNone(t *testing.T) {
 			}),
 		},
 	}
-	scenario.Run(t, []scenario.Case{{Name: "one statement", System: sys, Want: scenario.Want{Verdict: explorer.Holds, Strict: true}}})
+	scenario.Run(t, []scenario.Case{{Name: "one statement", System: sys, Want: scenario.Want{Verdict: explorer.Holds}}})
 }

@@ -17,7 +17,7 @@ func TestPublisher(t *testing.T) {
 		return sys
 	}
 	scenario.Run(t, []scenario.Case{
-		{Name: "fenced", System: system(1), Want: scenario.Want{Verdict: explorer.Holds, Strict: true}},
+		{Name: "fenced", System: system(1), Want: scenario.Want{Verdict: explorer.Holds}},
 		{Name: "unfenced", System: system(0), Want: scenario.Want{Verdict: explorer.Violated, Property: "the site never goes back"}},
 	})
 }

@@ -64,7 +64,7 @@ func election(wiped ...model.ID) model.System {
 
 func TestElection(t *testing.T) {
 	scenario.Run(t, []scenario.Case{
-		{Name: "no faults", System: election(), Want: scenario.Want{Verdict: explorer.Holds, Strict: true}},
+		{Name: "no faults", System: election(), Want: scenario.Want{Verdict: explorer.Holds}},
 		{Name: "lost disk", System: election(3), Want: scenario.Want{Verdict: explorer.Violated, Property: "one leader"}},
 	})
 }

@@ -67,6 +67,6 @@ func election() model.System {
 
 func TestModel(t *testing.T) {
 	scenario.Run(t, []scenario.Case{
-		{Name: "restarts", System: election(), Want: scenario.Want{Verdict: explorer.Holds, Strict: true}},
+		{Name: "restarts", System: election(), Want: scenario.Want{Verdict: explorer.Holds}},
 	})
 }

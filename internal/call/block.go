@@ -36,7 +36,7 @@ func (c *Caller) CanCallBlock(id model.ID) bool {
 // pairs in other blocks before this one; the first ones are all checked for purity. If isOver returns true, it ends early, and the result is not valid.
 func (c *Caller) CallBlock(id model.ID, locals []string, messages []Envelope, earlier int, isOver func() bool) Block {
 	b := &blockCall{c: c, locals: locals, envelopes: messages, checksAll: earlier < alwaysChecked}
-	b.at = model.Site{Node: c.nodes[id-1], Self: id, Agents: len(c.sys.Agents), SlowRestarts: c.sys.SlowRestarts}
+	b.at = model.SiteOf(c.sys, id, c.nodes[id-1], nil)
 	b.where, b.call = b.site, b.callHandler
 	for _, m := range messages {
 		b.messages = append(b.messages, model.Message[any]{From: m.From, To: m.To, Body: c.Body(m.Body)})

@@ -17,10 +17,15 @@ import (
 // GetsCopies reports whether the handlers of an agent get copies of its states. Objects of a
 // library, and services, are always plain Go.
 func GetsCopies(n model.Node) bool {
-	_, isService := n.(interface {
+	return !IsService(n) && !n.StateType().Implements(reflect.TypeFor[engine.Bound]())
+}
+
+// IsService reports whether an agent stands for a service.
+func IsService(n model.Node) bool {
+	_, is := n.(interface {
 		ListOutcomes(model.Site, model.Local) []model.Outcome
 	})
-	return !isService && !n.StateType().Implements(reflect.TypeFor[engine.Bound]())
+	return is
 }
 
 // With returns codecs that keep the constants of ids.

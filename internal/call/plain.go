@@ -116,8 +116,9 @@ func (p *Plain) Outcomes(k model.MoveKind, id model.ID, local string, state any,
 		}
 		return outcomes
 	}
-	at := model.Site{Node: c.nodes[id-1], Self: id, Agents: len(c.sys.Agents), Spent: spent, SlowRestarts: c.sys.SlowRestarts}
-	if c.single != nil {
+	at := model.SiteOf(c.sys, id, c.nodes[id-1], spent)
+	if c.single != nil && !model.InterruptsRestart(c.single.Label) { // such a move needs the calls of the others
+		at.InARow.Restarts, at.InARow.PowerFailures = 0, 0
 		at.Needs = func(m model.Move) bool { return m.Label() == c.single.Label }
 	}
 	withChoices := func(argument func(any) any) []model.Outcome {

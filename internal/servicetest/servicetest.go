@@ -49,6 +49,9 @@ type Scenario struct {
 	Setting    trace.Setting
 	Flags      []string // of the search
 	Properties []string // those that the case checks; nil: all
+	Accept     []explorer.Caveat
+
+	CheckPurity func(context.Context) error // see purity.Children.Check
 }
 
 // The parameters of the algorithm: the fields of service.Faults.

@@ -78,7 +78,7 @@ func isEventOf(id model.ID, m model.Move) bool {
 
 // stepOf returns the step for such a move. It returns false if a node has no event for the move.
 func (t *table) stepOf(from *state, m model.Move) (_ step, isPossible bool) {
-	if m.Kind == model.Restart {
+	if m.Kind == model.Restart && !model.InterruptsRestart(m.Action) {
 		m.Action = "" // it says that the restart is slow
 	}
 	for _, e := range t.eventsOf(m) {

@@ -81,7 +81,7 @@ func judgeTwins(pair scenario.Twins, r *explorer.TwinsReport) error {
 		return fmt.Errorf("something else may have removed the violation: %s", strings.Join(r.Proof.Caveats, "; "))
 	}
 	for _, c := range r.Fixed.Caveats {
-		if pair.Strict || c.Kind == explorer.CaveatStall {
+		if pair.Strict || !c.IsOfSample {
 			return fmt.Errorf("the fixed twin has a caveat: %+v", c)
 		}
 	}

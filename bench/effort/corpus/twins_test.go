@@ -15,7 +15,7 @@ func TestTwinsAreJudgedByTheirReport(t *testing.T) {
 		return &explorer.TwinsReport{Broken: found, Fixed: &explorer.Report{Verdict: verdict, Caveats: caveats}, Proof: proof}
 	}
 	whole, smaller := &explorer.Proof{}, &explorer.Proof{Lowered: map[string]int{"agents": 2}}
-	idle, stall := explorer.Caveat{Kind: explorer.CaveatIdleTimer}, explorer.Caveat{Kind: explorer.CaveatStall}
+	idle, stall := explorer.Caveat{Kind: explorer.CaveatIdleTimer, IsOfSample: true}, explorer.Caveat{Kind: explorer.CaveatStall}
 	for i, c := range []struct {
 		pair   scenario.Twins
 		report *explorer.TwinsReport

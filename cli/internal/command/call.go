@@ -101,6 +101,13 @@ func (c *Call) Default(name, value string) {
 	}
 }
 
+// Add gives a repeatable flag one more value, if the command has that flag.
+func (c *Call) Add(name, value string) {
+	if c.Has(name) {
+		c.add(c.command.flag(name), value)
+	}
+}
+
 func (c *Call) add(f *Flag, value string) {
 	if f.Repeatable {
 		value = strings.TrimSpace(value)

@@ -80,6 +80,9 @@ type Program struct {
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
 	Watchdog       *Watchdog // can be nil
+
+	// CheckPurity repeats calls in new processes, and returns the error of purity.Children.Check. It is nil if the program cannot run again.
+	CheckPurity func(context.Context, *model.System) error
 }
 
 // Subject is the kind of thing that the Algorithms describe: systems of agents, or the test of a service.

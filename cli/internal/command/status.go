@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/pass"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/caveats"
 )
 
 // The exit statuses. Scripts and git bisect depend on them.
@@ -19,15 +19,20 @@ const (
 	StatusDiverged = 125 // what git bisect skips
 )
 
-// StatusOf returns the exit status for a report.
-func StatusOf(r *explorer.Report) int {
+// StatusOf returns the exit status for a report. If a caveat fails the command, objection says so, and how to accept it.
+func StatusOf(r *explorer.Report, terms pass.Terms) (status int, objection string) {
+	o := pass.Judge(r, terms)
 	switch {
-	case caveats.Fails(r):
-		return StatusViolated
+	case o.Unrepeated != nil || o.Violated != nil:
+		return StatusViolated, ""
+	case r.Walks != nil && terms.IsStrict && !o.Passes(): // a random search always ends at a limit
+		return StatusViolated, o.AtCommand()
 	case EndedEarly(r), r.Walks != nil:
-		return StatusEnded
+		return StatusEnded, ""
+	case !o.Passes():
+		return StatusViolated, o.AtCommand()
 	}
-	return StatusOK
+	return StatusOK, ""
 }
 
 // EndedEarly reports whether a limit or an interrupt ended the search. A maximum

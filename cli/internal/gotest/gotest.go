@@ -84,7 +84,7 @@ func (t *Test) write(b *bytes.Buffer, name, algorithms string) error {
 //
 // If moves are no longer possible, a search decides.
 func %[1]s(t *testing.T) {
-	scenario.ReplayStrict(t, %[5]s, %[6]s)
+	scenario.Replay(t, %[5]s, %[6]s)
 }
 `, name, comment(t.Path.Setting.Algo), comment(t.Reason), comment(command), algorithms,
 		"`\n"+inRawString(path.String())+"`")

@@ -38,7 +38,7 @@ func TestSourceSaysTheWholeSetting(t *testing.T) {
 		Steps: []trace.Step{{Label: "a", State: "S"}, {Label: "b", Body: `{"x"}`}},
 	}}))
 	for _, line := range []string{
-		`func TestXYNoTwoLead(t *testing.T) {`, `scenario.ReplayStrict(t, x.All(), ` + "`\n{", `"algo":"x-y","agents":4,"params":{"a":-1,"b":2}`,
+		`func TestXYNoTwoLead(t *testing.T) {`, `scenario.Replay(t, x.All(), ` + "`\n{", `"algo":"x-y","agents":4,"params":{"a":-1,"b":2}`,
 		`"starts":{"1":"","2":"\u0060\""}`, `"budgets":{"wipes":1},"property":"no two lead","loop_from":1`, `"label":"b"`,
 	} {
 		if !strings.Contains(text, line) {

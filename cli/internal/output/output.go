@@ -12,10 +12,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
+	"github.com/caulk-go/caulk/validate"
 )
 
 // Files are the destinations of a command's results.
@@ -37,12 +40,30 @@ func Open(c *command.Call, flags ...string) *Files {
 		if other != "" {
 			c.Failf("--%s and --%s both go to %s", other, flag, t.name)
 		}
+		if t.isCheckpoint() {
+			c.Check(command.Hintf("choose another name, or remove it", "--%s would overwrite the checkpoint %s", flag, t.name))
+		}
 		if t.path == "" {
 			f.readable = c.Stderr
 		}
 		f.targets = append(f.targets, t)
 	}
+	f.ProtectInputs(c.Args...)
+	if traceFile, _, hasStep := strings.CutLast(c.String("from"), "@"); hasStep {
+		_, traces, _ := validate.Setting([]string{filepath.Dir(traceFile)}) // the command reports an error itself
+		f.ProtectInputs(traces...)
+	}
 	return f
+}
+
+// ProtectInputs checks that no output replaces one of some files that the command reads. Open has done so for its arguments.
+func (f *Files) ProtectInputs(names ...string) {
+	for _, t := range f.targets {
+		isReplaced := func(name string) bool { return t.path != "" && !t.special && wholefile.IsSame(name, t.path) }
+		if slices.ContainsFunc(names, isReplaced) {
+			f.call.Check(command.Hintf("choose another name", "--%s would overwrite %s, which the command reads", t.flag, t.name))
+		}
+	}
 }
 
 // Protect checks that the file in another flag can be written, and that no output replaces it.
@@ -64,6 +85,14 @@ func (f *Files) probe(flag string) (t target, other string) {
 		other = f.targets[i].flag
 	}
 	return t, other
+}
+
+func (t target) isCheckpoint() bool {
+	if t.path == "" || t.special {
+		return false
+	}
+	_, err := explorer.ReadCheckpoint(t.path)
+	return err == nil
 }
 
 // Contents has the function that renders a file, by the name of its flag.

@@ -48,8 +48,8 @@ type (
 
 // JUnit writes a JUnit report with a test case for each property and one for panics. A test
 // case is skipped if the search is incomplete, or if the property was never tested. text is the
-// readable report. Caveats are the output of one more test case, which fails unless strictFailure is empty.
-func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text, strictFailure string) error {
+// readable report. Caveats are the output of one more test case, which fails unless objection is empty.
+func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text, objection string) error {
 	text = "\n" + printableLines(text)
 	s := junitSuite{Name: describe(sys), Time: fmt.Sprintf("%.3f", r.Seconds)}
 	result := words(r)
@@ -73,8 +73,8 @@ func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text, strictFailu
 		handlers.Skipped = &junitOutcome{Message: printable.Line(caveats.Untested(r))}
 	}
 	s.Cases = append(s.Cases, handlers)
-	if len(r.Caveats) > 0 || strictFailure != "" {
-		s.Cases = append(s.Cases, caveatsCase(result, text, strictFailure))
+	if len(r.Caveats) > 0 || objection != "" {
+		s.Cases = append(s.Cases, caveatsCase(result, text, objection))
 	}
 	s.Tests = len(s.Cases)
 	for i, c := range s.Cases {
@@ -93,10 +93,10 @@ func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text, strictFailu
 	return err
 }
 
-func caveatsCase(result wording.Result, text, strictFailure string) junitCase {
+func caveatsCase(result wording.Result, text, objection string) junitCase {
 	c := junitCase{Name: "caveats", Output: strings.Join(result.Summary(), "\n")}
-	if strictFailure != "" {
-		c.Failure = &junitOutcome{strictFailure, "strict", text}
+	if objection != "" {
+		c.Failure = &junitOutcome{objection, "caveat", text}
 	}
 	return c
 }

@@ -86,8 +86,8 @@ func writeEveryChange(p *terminal.Page, s *story.Story) {
 	}
 }
 
-// WriteReplay writes the outcome of a replay, with the verdict last.
-func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
+// WriteReplay writes the outcome of a replay, with the verdict last. objection is as in Commands.
+func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result, objection string) {
 	o := r.Replay
 	p.Line("%s\n", p.Paint(terminal.Bold, describe(sys)))
 	if r.Story != "" {
@@ -118,6 +118,9 @@ func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
 			p.Wrap(note, 0)
 		}
 		writeLines(p, terminal.Yellow, result.Caveats)
+	}
+	if objection != "" {
+		p.Line("%s", p.Paint(terminal.Red, objection))
 	}
 	verdict := r.Verdict.String()
 	colour := map[trace.Verdict]string{trace.Fixed: terminal.Green, trace.StillFails: terminal.Red, trace.Diverged: terminal.Yellow}[r.Verdict]

@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/pass"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/walk"
@@ -142,7 +143,7 @@ func TestVerdictLine(t *testing.T) {
 		if said != test.want {
 			t.Errorf("%q, not %q", said, test.want)
 		}
-		if got := command.StatusOf(&test.report); got != test.status {
+		if got, _ := command.StatusOf(&test.report, pass.Terms{Accept: []explorer.Caveat{{Kind: explorer.CaveatUntested}}}); got != test.status {
 			t.Errorf("%q: exit status %d, not %d", test.want, got, test.status)
 		}
 	}

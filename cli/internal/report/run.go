@@ -66,6 +66,8 @@ func writeRunVerdict(p *terminal.Page, r *cluster.Report, sys *model.System) {
 		colour, text = terminal.Yellow, "an agent halted"
 	case cluster.Unknown:
 		colour, text = terminal.Yellow, "not everything could be checked"
+	case cluster.Untested:
+		colour, text = terminal.Yellow, "no request was answered; if the faults are meant to cause that, use --accept untested"
 	}
 	p.Line("\n%s: %s", p.Paint(colour, r.Verdict), text)
 }

@@ -61,8 +61,8 @@ func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, comman
 	}
 	p.Line("")
 	writeGrounds(p, result)
-	if commands.StrictFailure != "" {
-		p.Line("%s", p.Paint(terminal.Red, commands.StrictFailure))
+	if commands.Objection != "" {
+		p.Line("%s", p.Paint(terminal.Red, commands.Objection))
 	}
 	writeHeadline(p, r.Verdict, result.Brief)
 }

@@ -19,7 +19,7 @@ type Commands struct {
 	Explore func(flags ...string) string // searches another setting; needed only after an effort
 	Twin    wording.Twin                 // zero for a single system
 
-	StrictFailure string // why --strict fails the command, with the flags that would let it pass; or ""
+	Objection string // why a caveat fails the command, with the flags that would let it pass; or ""
 }
 
 // words returns a report in words, for an output that refers to no other command.

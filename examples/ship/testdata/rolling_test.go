@@ -22,7 +22,7 @@ func TestRollout(t *testing.T) {
 	on := must(Algorithm.System(model.Config{Params: map[string]int{"footer": 1}}))
 
 	rollout := scenario.Rollout{Outside: []string{"site", "editor"}}
-	holds := scenario.Want{Verdict: explorer.Holds, Strict: true}
+	holds := scenario.Want{Verdict: explorer.Holds}
 	scenario.Run(t, []scenario.Case{
 		{Name: "roll out", System: must(scenario.Rolling(old, off, rollout)), Want: holds},
 		{Name: "switch on", System: must(scenario.Rolling(off, on, rollout)), Want: holds},

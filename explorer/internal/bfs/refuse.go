@@ -39,6 +39,9 @@ func refuse(s *search.Search, h *Header) error {
 	for i := range properties {
 		now = append(now, properties[i].Name)
 	}
+	if !same && h.IsOfAll && hasAllProperties(s) {
+		return fmt.Errorf("the list of properties has changed %w", ErrOtherResults)
+	}
 	if !same {
 		return fmt.Errorf("it was written with the properties %s, not %s", quotedList(then), quotedList(now))
 	}
@@ -46,6 +49,10 @@ func refuse(s *search.Search, h *Header) error {
 		return errors.New("it was written with other start states")
 	}
 	return nil
+}
+
+func hasAllProperties(s *search.Search) bool {
+	return len(s.Checker.Properties) == len(s.Sys.Model.Properties)
 }
 
 func quotedList(names []string) string {

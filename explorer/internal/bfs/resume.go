@@ -65,8 +65,9 @@ func (b *base) resume() (s *space, err error) {
 	s, err = b.load(h, r)
 	hasOtherEncoding := h.Evidence == nil // the release that added it also told constants from copies
 	hasVersions := slices.ContainsFunc(b.Sys.Model.Agents, func(n model.Node) bool { return n.Versions() != nil })
-	canHaveOtherForms := hasVersions && h.Revision == 0 // v0.1.7 gave a stand-in's message one form for both versions
-	canBeOwnChange := hasOtherEncoding || canHaveOtherForms
+	canHaveOtherForms := hasVersions && h.Revision == 0                                                        // v0.1.7 gave a stand-in's message one form for both versions
+	canLackInterruptions := h.Revision < 4 && slices.ContainsFunc(b.Sys.Model.Agents, model.Node.CanInterrupt) // v0.2.0 interrupted no Restart
+	canBeOwnChange := hasOtherEncoding || canHaveOtherForms || canLackInterruptions
 	switch {
 	case canBeOwnChange && errors.Is(err, errChanged):
 		err = ErrOutdated
@@ -75,7 +76,10 @@ func (b *base) resume() (s *space, err error) {
 	case isFormer && err == nil && b.Reduced: // its properties have counted merged states
 		err = s.recount()
 	}
-	return s, cmp.Or(err, r.Close())
+	if err = cmp.Or(err, r.Close()); err == nil {
+		b.OutsideTime(func() { err = s.judgeAgain() })
+	}
+	return s, err
 }
 
 // canStartWithoutPeer reports whether an agent can get a new process while a peer is gone, or is cut off.
@@ -131,7 +135,6 @@ func (b *base) load(h *Header, r *checkpoint.Reader) (*space, error) {
 	}
 	b.Earlier = time.Duration(h.Seconds * float64(time.Second))
 	b.Counts = h.Counts
-	b.Checker.LoadEvidence(h.Evidence)
 	if need := (2*size + 16*h.States) / int64(b.Members); !b.Allows(need) {
 		return nil, fmt.Errorf("its %d states need about %d MB, which is more than the memory limit allows: raise the limit", h.States, need/1e6+1)
 	}

@@ -18,9 +18,9 @@ type Keeper struct {
 	err   error     // of the last checkpoint
 }
 
-// NewKeeper returns an error if the file cannot be written, or if it exists and is not a
-// checkpoint. every is the time between two checkpoints; 0: a minute.
-func NewKeeper(name string, every time.Duration) (*Keeper, error) {
+// NewKeeper returns an error if the file cannot be written, or if it exists and is not the checkpoint
+// that the search has resumed, which can be empty. every is the time between two checkpoints; 0: a minute.
+func NewKeeper(name, resumed string, every time.Duration) (*Keeper, error) {
 	k := &Keeper{path: wholefile.Follow(name), every: every}
 	if k.every <= 0 {
 		k.every = time.Minute
@@ -35,6 +35,9 @@ func NewKeeper(name string, every time.Duration) (*Keeper, error) {
 	}
 	if err == nil && info.Size() > 0 && !Is(k.path) {
 		return nil, wholefile.CannotWrite(name, errors.New("it exists and is not a checkpoint: choose another name, or remove it"))
+	}
+	if err == nil && info.Size() > 0 && !wholefile.IsSame(name, resumed) {
+		return nil, wholefile.CannotWrite(name, errors.New("it is the checkpoint of an earlier search: resume it, choose another name, or remove it"))
 	}
 	return k, nil
 }

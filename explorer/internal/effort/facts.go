@@ -7,7 +7,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
-	"github.com/caulk-go/caulk/internal/sys/strict"
+	"github.com/caulk-go/caulk/internal/sys/doubts"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -94,7 +94,7 @@ func (e *Effort) HasDoubts() bool {
 	return slices.ContainsFunc(d.Properties, isUntested) || slices.ContainsFunc(d.Caveats, e.session.FailsTest)
 }
 
-// FailsTest reports whether the searches are those of a strict test that does not accept a caveat.
+// FailsTest reports whether a caveat would fail the test that the searches are for.
 func (x *Session) FailsTest(c verdict.Caveat) bool {
-	return strict.Fails(x.Ctx, string(c.Kind), cmp.Or(c.Property, c.Timer))
+	return doubts.Fails(x.Ctx, string(c.Kind), cmp.Or(c.Property, c.Timer), c.IsOfSample)
 }

@@ -176,13 +176,13 @@ func (e *Effort) describe(result *verdict.Smaller, properties []model.Property, 
 	d := verdict.Decide(result.System, properties, a.Findings)
 	provable := slices.DeleteFunc(slices.Clone(properties), func(p model.Property) bool { return !isProvable(p) })
 	result.Decision = verdict.Decide(result.System, provable, a.Findings) // a smaller setting need not reach what the system must
-	result.Activities = a.Findings.Activities
+	result.Activities, result.Fields = a.Findings.Activities, a.Findings.Fields
 	if a.Shown != nil {
 		result.States = a.Shown.States
 		result.Assumptions, _ = d.Premises(a.Shown, true)
 	}
 	if proof := a.Findings.Proof; d.UsesProof {
-		result.States, result.Activities = proof.Counts.States, proof.Activities
+		result.States, result.Activities, result.Fields = proof.Counts.States, proof.Activities, proof.Fields
 		result.Assumptions = append(result.Assumptions, proof.Assumptions...)
 		result.Covered, result.Unlimited = proof.Covers, proof.Unlimited
 	}

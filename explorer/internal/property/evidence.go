@@ -175,8 +175,6 @@ func (c *Checker) NoteStarts(i int, starts []global.State) {
 // FaultSet is a set of kinds of faults: a bit for each model.Budget.
 type FaultSet uint32
 
-const allFaults = ^FaultSet(0)
-
 // faultOfMove contains the kind of fault for each kind of move that an assumption can exclude.
 var faultOfMove = [...]model.Budget{
 	model.Wipe:              model.Wipes,

@@ -1,6 +1,10 @@
 package property
 
-import "github.com/caulk-go/caulk/explorer/internal/global"
+import (
+	"cmp"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+)
 
 // Saved contains the results for a property in a checkpoint.
 type Saved struct {
@@ -48,14 +52,17 @@ func (c *Checker) Load(saved []Saved, known func(f *global.State) bool) (ok bool
 	return true
 }
 
-// LoadEvidence restores the evidence of a checkpoint. If that is nil, the states of the checkpoint get the benefit of
-// the doubt: they may have had every fault, and a move that a property compares.
-func (c *Checker) LoadEvidence(saved *Evidence) {
-	if saved == nil {
-		saved = &Evidence{Properties: map[string]Looks{}, Permitted: allFaults}
-		for i := range c.Properties {
-			saved.Properties[c.Properties[i].Name] = Looks{HasRead: c.Properties[i].ByMove(), HasLookedAhead: true}
-		}
+// HasHit reports whether the property is violated or reached, also in a level that is not complete.
+func (p *Property) HasHit() bool { return p.Nearest != nil || p.growing != nil }
+
+// RepeatsHit reports whether a property that HasHit gives the same answer there again.
+func (c *Checker) RepeatsHit(i int) bool {
+	hit := Property{Property: c.Properties[i].Property, Nearest: cmp.Or(c.Properties[i].Nearest, c.Properties[i].growing)}
+	var a Answer
+	if atStart, ok := hit.AtStart(c.sys.Model); ok && hit.Nearest.To == nil {
+		a, c.Err = newEvaluation(c.sys).of(&atStart, &hit.Nearest.At, nil)
+	} else {
+		a, _, _ = c.EvaluateStep(i, &hit.Nearest.At, hit.Nearest.To)
 	}
-	c.AddEvidence(*saved)
+	return a == hit.HitAnswer()
 }

@@ -38,8 +38,8 @@ type Summary struct {
 	Covered
 	Made int // without those that a limit has ended
 
-	// The rounds whose violation and whose stall the answer has, or nil.
-	Found, Stalled *int
+	Found  *int           // the round whose violation the answer has, or nil
+	Stalls map[string]int // by property, the round whose stall it has
 }
 
 // Spend answers a question, and then makes rounds unless that has decided. The summary is nil if it has.
@@ -170,7 +170,9 @@ func (s *spending) conclude(ctx context.Context, a *effort.Answer) (*Summary, er
 				n, n+1, s.plan.End))
 		}
 	}
-	stalled := s.repeatStall(a)
+	stalls := map[string]int{}
+	for s.repeatStall(a, stalls) {
+	}
 	if note := s.helpers.note(); note != "" {
 		a.Notes = append(a.Notes, note)
 	}
@@ -200,16 +202,16 @@ func (s *spending) conclude(ctx context.Context, a *effort.Answer) (*Summary, er
 	for _, part := range b.unfinished { //tidy:unordered it adds to sums
 		b.covered.add(part)
 	}
-	return &Summary{Covered: b.covered, Made: b.made, Stalled: stalled}, nil
+	return &Summary{Covered: b.covered, Made: b.made, Stalls: stalls}, nil
 }
 
-// repeatStall gives an answer the stalls of the lowest round that has a new one, and returns its number, or
-// nil. A limit can have ended that round the first time, so it can also find a violation now.
-func (s *spending) repeatStall(a *effort.Answer) *int {
+// repeatStall gives an answer the stalls of the lowest round that has a new one, records that round by their properties, and
+// reports whether it has done so. A limit can have ended that round the first time, so it can also find a violation now.
+func (s *spending) repeatStall(a *effort.Answer, rounds map[string]int) bool {
 	b := s.board
 	maps.DeleteFunc(b.stalls, func(name string, _ int) bool { return a.Findings.Properties[name].HasStall })
 	if len(b.stalls) == 0 || b.found != nil {
-		return nil
+		return false
 	}
 	n := slices.Min(slices.Collect(maps.Values(b.stalls))) //tidy:unordered the minimum does not depend on the order
 	switch r := s.runAndShow(s.Ctx, n); {
@@ -220,9 +222,15 @@ func (s *spending) repeatStall(a *effort.Answer) *int {
 		a.Findings.EndedBy = r.Cut
 	default:
 		addStalls(a, r)
-		return &n
+		maps.DeleteFunc(b.stalls, func(_ string, round int) bool { return round == n })
+		for _, name := range r.Stalls {
+			if a.Stalls[name] == r.search {
+				rounds[name] = n
+			}
+		}
+		return true
 	}
-	return nil
+	return false
 }
 
 // addStalls gives an answer the stalls of a round, for the properties that have none yet.

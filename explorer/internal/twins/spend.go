@@ -140,10 +140,7 @@ func (c *check) removeDoubts(e *effort.Effort) error {
 
 // wouldFail reports whether a test would fail although the fix has a proof.
 func (c *check) wouldFail(e *effort.Effort, found *comparison) bool {
-	onlyMayBeFixed := e.Aim == schedule.AtProof && found.proof.Causes != nil
-	isStall := func(caveat verdict.Caveat) bool { return caveat.Kind == verdict.Stall }
-	hasDoubts := e.HasDoubts() || slices.ContainsFunc(e.Decision().Caveats, isStall)
-	return onlyMayBeFixed || hasDoubts || slices.ContainsFunc(found.caveats, c.outside.FailsTest)
+	return e.HasDoubts() || slices.ContainsFunc(found.caveats, c.outside.FailsTest)
 }
 
 // announceProof tells of a proof in a smaller setting, if there is one, and none of the whole.

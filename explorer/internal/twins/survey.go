@@ -24,7 +24,16 @@ type losses struct {
 	// agent does the like.
 	ofPath map[search.Activity]bool
 
-	isCertain bool // all activities of the fixed twin are known, and not only a sample
+	fields map[search.Field]bool // that the fixed twin has, but does not change
+
+	// All activities of the fixed twin are known, or all values of its fields, and not only a sample.
+	isCertain, areFieldsCertain bool
+}
+
+// doings contains what a proof has shown a twin to do. Each part can be nil.
+type doings struct {
+	activities map[search.Activity]bool
+	fields     map[search.Field]bool // see search.Search.Fields
 }
 
 // namesSenders reports whether some activities have the sender of each message. A proof leaves out
@@ -48,6 +57,14 @@ func (l *losses) keep(kept map[search.Activity]bool) {
 	}
 }
 
+// keepFields removes the fields that the fixed twin changes or lacks.
+func (l *losses) keepFields(isChanged map[search.Field]bool) {
+	maps.DeleteFunc(l.fields, func(f search.Field, _ bool) bool {
+		changes, has := isChanged[f]
+		return changes || !has
+	})
+}
+
 // goals returns a function for each lost activity, which recognizes what would remove that loss.
 func (l *losses) goals() (goals []func(search.Activity) bool) {
 	for lost := range l.activities { //tidy:unordered each goal gets its path, and the losses are sets
@@ -59,15 +76,18 @@ func (l *losses) goals() (goals []func(search.Activity) bool) {
 	return goals
 }
 
-func (l *losses) areNone() bool { return len(l.activities)+len(l.ofPath)+len(l.sometimes) == 0 }
+func (l *losses) areNone() bool {
+	return len(l.activities)+len(l.ofPath)+len(l.fields)+len(l.sometimes) == 0
+}
 
 // findLosses surveys both twins. Each search has a part of the work, so it can miss a loss, and in
 // a large setting also report one in error. The error is errUnfinished, or that of a hang.
-func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved failure, ofProof map[search.Activity]bool) (losses, error) {
+func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved failure, ofProof doings) (losses, error) {
 	lost := losses{activities: map[search.Activity]bool{}, ofPath: maps.Clone(proved.activities)}
 	before := newSurvey(t, broken, c.broken.Properties, func(s *search.Search) (isEnough bool) {
 		if s.Found != nil { // a hunt also meets rare activities, which a sample of the fixed twin can miss by chance
-			lost.activities = s.Activities()
+			lost.activities, lost.fields = s.Activities(), s.Fields()
+			maps.DeleteFunc(lost.fields, func(_ search.Field, isChanged bool) bool { return !isChanged })
 		}
 		for _, p := range s.Checker.Properties {
 			if p.Reached() && !slices.Contains(lost.sometimes, p.Name) {
@@ -78,8 +98,11 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 	})
 	before.searchBreadthFirst(effort.Survey.Of(t.Unit))
 	before.hunt(effort.Survey.Of(t.Unit))
-	lost.keep(ofProof)
-	lost.isCertain = ofProof != nil && namesSenders(ofProof)
+	lost.keep(ofProof.activities)
+	lost.isCertain = ofProof.activities != nil && namesSenders(ofProof.activities)
+	if lost.areFieldsCertain = ofProof.fields != nil; lost.areFieldsCertain {
+		lost.keepFields(ofProof.fields)
+	}
 	if before.err != nil || lost.areNone() {
 		return lost, before.err
 	}
@@ -87,12 +110,18 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 	after := newSurvey(t, fixed, c.fixed.Properties, func(s *search.Search) (isEnough bool) {
 		lost.keep(s.Activities())
 		lost.isCertain = lost.isCertain || hasSeenAll(s)
+		if len(lost.fields) > 0 {
+			lost.keepFields(s.Fields())
+			lost.areFieldsCertain = lost.areFieldsCertain || hasSeenAll(s)
+		}
 		lost.sometimes = slices.DeleteFunc(lost.sometimes, func(name string) bool {
 			return s.Checker.Any(func(p *property.Property) bool { return p.Name == name && p.Reached() })
 		})
 		return lost.areNone()
 	})
 	after.searchBreadthFirst(effort.FirstSurvey.Of(t.Unit))
+	lost.fields = changedInGoodRuns(t.Ctx, *broken, effort.SameIn(broken, c.broken.Properties), lost.fields)
+	after.isOver = after.isOver || lost.areNone()
 	after.hunt(effort.Survey.Of(c.fixed.Work))
 	if !lost.isCertain {
 		after.followHints(lost.goals, effort.Hints.Of(c.fixed.Work))

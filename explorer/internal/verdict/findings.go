@@ -52,6 +52,7 @@ type Direct struct {
 	HasHaltedOnMessage bool // a delivery has halted its receiver
 
 	Activities map[search.Activity]bool // nil unless somebody has asked for them
+	Fields     map[search.Field]bool    // likewise; see search.Search.Fields
 	Unused     search.Unused            // by a complete search without a violation
 }
 
@@ -78,6 +79,7 @@ type Proof struct {
 
 	Evidence   search.Evidence
 	Activities map[search.Activity]bool // as in Direct; nil if it has paths that the system lacks
+	Fields     map[search.Field]bool    // likewise
 	Unused     search.Unused            // the system has no more paths, so it does not use these either
 	OnlyActs   bool                     // no message is ever delivered, and an action has an effect
 
@@ -126,6 +128,7 @@ type Smaller struct {
 
 	Decision    Decision                 // about the properties of its last search, except for sometimes properties
 	Activities  map[search.Activity]bool // as in Direct
+	Fields      map[search.Field]bool    // likewise
 	Assumptions []string
 
 	Holds    []string // the properties that hold and have had something to check, except for sometimes properties

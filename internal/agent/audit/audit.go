@@ -42,12 +42,18 @@ func (none) ReadsSoFar() int        { return 0 }
 func (none) FoundNothing(any, int)  {}
 func (none) LoopsOver(reflect.Type) {}
 
+// OptionalMethods are those that model.Of looks for.
+var OptionalMethods = []string{
+	"Start", "Accepts", "Halted", "Label", "Present", "AsksIncarnation", "Persist", "Restart", "Writes", "DescribesRewrites", "PowerFailure",
+	"Actions", "Ask", "Answer", "Disconnected",
+}
+
 // Agent is what a model.Node knows of the value that was given to model.Of.
 type Agent interface {
 	AgentType() reflect.Type
 
-	// IgnoredActions returns the name of an exported method with the signature of Actions if the agent has no method Actions, or "".
-	IgnoredActions() string
+	// Misspelt returns an exported method with the signature of an optional one that would add moves, and that the agent lacks. It can be zero.
+	Misspelt() Misspelling
 
 	// IgnoredNotices says why the agent's method Disconnected is not that of model.Break, in a clause
 	// that follows the agent's name. It returns "" if the method is right, or if there is none.
@@ -69,12 +75,15 @@ func AgentType(node any) reflect.Type {
 	return nil
 }
 
-// IgnoredActions returns Agent.IgnoredActions of a model.Node, or "" if that is unknown.
-func IgnoredActions(node any) string {
+// Misspelling contains the name of an optional method, and that of the agent's method with its signature.
+type Misspelling struct{ Wanted, Found string }
+
+// Misspelt returns Agent.Misspelt of a model.Node, which is zero if that is unknown.
+func Misspelt(node any) Misspelling {
 	if a, ok := node.(Agent); ok {
-		return a.IgnoredActions()
+		return a.Misspelt()
 	}
-	return ""
+	return Misspelling{}
 }
 
 // IgnoredNotices returns Agent.IgnoredNotices of a model.Node, or "" if that is unknown.

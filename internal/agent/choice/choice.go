@@ -30,6 +30,14 @@ func InOrder(_, n int) []int {
 	return all
 }
 
+func reversed(order Order) Order {
+	return func(depth, n int) []int {
+		all := order(depth, n)
+		slices.Reverse(all)
+		return all
+	}
+}
+
 // Script answers the questions of a handler.
 type Script struct {
 	order     Order      // nil between steps

@@ -17,6 +17,8 @@ type Pool struct {
 	codec   *canonical.Codec          // of any
 	repeats *atomic.Int64             // see Counting; can be nil
 	label   *string                   // see Following; can be nil
+
+	isReversed bool
 }
 
 type instance struct {
@@ -49,21 +51,33 @@ func (p *Pool) Create(s *Script) (agent any) { return p.create(s) }
 
 // Counting returns a pool with the same agents, whose Each adds to a counter how often it repeats a step.
 func (p *Pool) Counting(repeats *atomic.Int64) *Pool {
-	return &Pool{p.create, p.idle, p.own, p.codec, repeats, p.label}
+	other := *p
+	other.repeats = repeats
+	return &other
 }
 
 // Following returns a pool with the same agents, whose Each makes only the choices that the label of
 // a move names at the time. If that names none, as after a panic, Each follows its order.
 func (p *Pool) Following(label *string) *Pool {
-	return &Pool{p.create, p.idle, p.own, p.codec, p.repeats, label}
+	other := *p
+	other.label = label
+	return &other
+}
+
+// Reversed returns a pool with the same agents, whose Each tries the alternatives from the last to the first.
+func (p *Pool) Reversed() *Pool {
+	other := *p
+	other.isReversed = true
+	return &other
 }
 
 // Own returns a new agent, and a pool that lends it whenever it is idle. The copies of that pool keep the constants of ids.
 func (p *Pool) Own(ids *canonical.Identities) (agent any, _ *Pool) {
 	in := p.idle.New().(*instance)
-	own := &Pool{p.create, p.idle, new(atomic.Pointer[instance]), p.codec.With(ids), p.repeats, p.label}
+	own := *p
+	own.own, own.codec = new(atomic.Pointer[instance]), p.codec.With(ids)
 	own.own.Store(in)
-	return in.agent, own
+	return in.agent, &own
 }
 
 // Each calls step once for each way to choose that the order includes, until it returns false. Each call must make the same
@@ -75,6 +89,9 @@ func (p *Pool) Each(order Order, step func(agent any, s *Script) (more bool)) {
 	} else {
 		in = p.idle.Get().(*instance)
 		defer p.idle.Put(in)
+	}
+	if p.isReversed {
+		order = reversed(order)
 	}
 	ways := in.script.walk(order, p.label, func() bool { return step(in.agent, &in.script) })
 	if p.repeats != nil {

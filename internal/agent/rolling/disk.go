@@ -146,11 +146,6 @@ func (n *node) Writes(before, after any) []any {
 	return n.wrapAll(s, s.Writes(own, version.Own(after)))
 }
 
-func (n *node) WritesInRestart(kept, after any) bool {
-	s, own := n.open(kept)
-	return s.CanInterrupt() && s.WritesInRestart(own, version.Own(after))
-}
-
 func (n *node) PowerFailure(disk any) []any {
 	s, own := n.open(disk)
 	if !s.Buffers() {

@@ -207,14 +207,14 @@ func (n *node) Label(state any) (string, bool) {
 
 // AgentType and the following methods implement audit.Agent.
 func (n *node) AgentType() reflect.Type {
-	if audit.IgnoredActions(n.first.Node) != "" {
+	if audit.Misspelt(n.first.Node).Found != "" {
 		return audit.AgentType(n.first.Node)
 	}
 	return audit.AgentType(n.newer.Node)
 }
 
-func (n *node) IgnoredActions() string {
-	return cmp.Or(audit.IgnoredActions(n.first.Node), audit.IgnoredActions(n.newer.Node))
+func (n *node) Misspelt() audit.Misspelling {
+	return cmp.Or(audit.Misspelt(n.first.Node), audit.Misspelt(n.newer.Node))
 }
 
 func (n *node) IgnoredNotices() string {

@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/internal/harness/testflag"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/internal/sys/children"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 )
 
@@ -80,6 +81,9 @@ func (c Call) Describe(f *Failure) string {
 // paths, and then searches. The caller must fail the test if there is an error.
 func (k Checker[P]) Check(c Call) error {
 	c.Helper()
+	if children.IsChild() { // it is for a scenario in the same test function
+		return nil
+	}
 	finish := outcome.Begin(c, c.outcome(true).Test, c.Number)
 	err := k.check(c)
 	finish(err)

@@ -81,6 +81,8 @@ func assumptions(r *explorer.Report) (clauses []string) {
 	provesSome := r.Effort != nil && r.Effort.Proved != nil
 	if r.Verdict == explorer.Holds || provesSome {
 		clauses = caveats.Others(r, r.Assumptions)
+	} else if r.TimersLast { // it hides runs from a sample, too
+		clauses = []string{"timers expire only when no message can be delivered"}
 	}
 	if r.TimeoutLimit != nil {
 		verb := "has kept"

@@ -52,10 +52,10 @@ func With(ctx context.Context, search string, args []string) context.Context {
 	return context.WithValue(ctx, commandKey{}, command{search, args})
 }
 
-// CanStart reports whether a search may start children. A child starts none.
+// CanStart reports whether a search may start children. A child starts none, and nor does a program that has turned them off.
 func CanStart(ctx context.Context) bool {
 	_, has := ctx.Value(commandKey{}).(command)
-	return has && !IsChild()
+	return has && !IsChild() && os.Getenv("CAULK_CHILDREN") != "off"
 }
 
 // Child is a running process. It ends when its parent does, because its input then ends.
@@ -78,6 +78,7 @@ func Start(ctx context.Context) (*Child, error) {
 	copy(c.cmd.Args[:1], startArgs)
 	// With more threads, the collector of each child would take the cores of the others.
 	c.cmd.Env = append(os.Environ(), variable+"="+asked.search, "GOMAXPROCS=1")
+	c.cmd.Env = append(c.cmd.Env, "GORACE="+os.Getenv("GORACE")+" atexit_sleep_ms=0") // by default, that takes a second
 	if c.requests, err = c.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}

@@ -40,6 +40,6 @@ func TestElection(t *testing.T) {
 				model.Sometimes("a leader", func(v model.View) bool { return nodes.Object(v, 1).leads() }),
 			},
 		},
-		Want: scenario.Want{Verdict: explorer.Holds, Strict: true, States: 4247},
+		Want: scenario.Want{Verdict: explorer.Holds, States: 4247},
 	}})
 }

@@ -23,5 +23,5 @@ func TestPathAsPlainGo(t *testing.T) {
 func TestCheckpointsKeepTheirCaveats(t *testing.T) {
 	run(t, "explore --resume vault.checkpoint --strict", 1, "(idle-property)")
 	run(t, "explore --resume vault.checkpoint --strict --accept idle-property", 0, "243 states")
-	run(t, "explore --resume restless.checkpoint", 0, "(unmet-stop)")
+	run(t, "explore --resume restless.checkpoint --strict --accept unmet-stop", 0, "(unmet-stop)")
 }

@@ -1,10 +1,11 @@
-package caveats
+package pass
 
 import (
+	"context"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/sys/strict"
+	"github.com/caulk-go/caulk/internal/sys/doubts"
 )
 
 func TestAStrictContextFailsEachCaveatThatIsNotAccepted(t *testing.T) {
@@ -21,12 +22,14 @@ func TestAStrictContextFailsEachCaveatThatIsNotAccepted(t *testing.T) {
 		{"another name", []explorer.Caveat{{Kind: kind, Timer: "elect"}}, true},
 		{"another kind", []explorer.Caveat{{Kind: explorer.CaveatUnreached, Property: name}}, true},
 	} {
-		got := strict.Fails(Strict(t.Context(), c.accepted), string(kind), name)
+		got := doubts.Fails(Terms{Accept: c.accepted, IsStrict: true}.With(t.Context()), string(kind), name, true)
 		if got != c.fails {
 			t.Errorf("%s: the caveat fails: %t, want %t", c.name, got, c.fails)
 		}
 	}
-	if strict.Fails(t.Context(), string(kind), name) {
-		t.Error("the caveat fails in a context that is not strict")
+	for _, ctx := range []context.Context{t.Context(), Terms{}.With(t.Context())} {
+		if doubts.Fails(ctx, string(kind), name, true) || !doubts.Fails(ctx, string(kind), name, false) {
+			t.Error("in a context that is not strict, the caveat must fail unless it is of a sample")
+		}
 	}
 }

@@ -23,16 +23,16 @@ func wantFailure(t *testing.T, name, failure, says string) {
 	}
 }
 
-func TestStrict(t *testing.T) {
-	const hint = `[]explorer.Caveat{{Kind: explorer.CaveatAbsentRole, Property: "learners"}}`
+func TestACaveatFailsUnlessItIsAccepted(t *testing.T) {
+	const hint = `{Kind: explorer.CaveatAbsentRole, Property: "learners"}},`
 	accepting := func(kind explorer.CaveatKind, property string) Want {
-		return Want{Verdict: explorer.Holds, Strict: true, Accept: []explorer.Caveat{{Kind: kind, Property: property}}}
+		return Want{Verdict: explorer.Holds, Accept: []explorer.Caveat{{Kind: kind, Property: property}}}
 	}
 	for name, c := range map[string]struct {
 		want Want
 		says string
 	}{
-		"not strict":               {Want{Verdict: explorer.Holds}, ""},
+		"not strict":               {Want{Verdict: explorer.Holds}, "\n    Accept: []explorer.Caveat{" + hint},
 		"strict":                   {Want{Verdict: explorer.Holds, Strict: true}, "and 1 caveat: every property, in all 4 states"},
 		"the caveat follows":       {Want{NoViolation: true, Strict: true}, "\nCaveat (absent-role): \"learners\" checks nothing here"},
 		"accepted":                 {accepting(explorer.CaveatAbsentRole, "learners"), ""},
@@ -42,7 +42,7 @@ func TestStrict(t *testing.T) {
 		"nothing but Strict":       {Want{Strict: true, Accept: []explorer.Caveat{{Kind: explorer.CaveatAbsentRole}}, AcceptStalls: true}, "checks nothing"},
 		"a caveat is not untested": {Want{Verdict: explorer.Untested}, "verdict: holds, want untested"},
 		"nor is its property":      {Want{Properties: map[string]explorer.Verdict{"learners": explorer.Untested}}, "learners: holds, want untested"},
-		"its property holds":       {Want{Properties: map[string]explorer.Verdict{"learners": explorer.Holds}}, ""},
+		"its property holds":       {Want{Properties: map[string]explorer.Verdict{"learners": explorer.Holds}}, hint},
 		"the other is tested":      {Want{Properties: map[string]explorer.Verdict{"below": explorer.Untested}}, "below: holds, want untested"},
 	} {
 		wantFailure(t, name, check(t.Context(), t, Case{System: withAbsentRole(), Want: c.want}, time.Minute), c.says)
@@ -59,9 +59,9 @@ func TestOneKindOfFaultIsPrevented(t *testing.T) {
 		want    Want
 		says    string
 	}{
-		"holds":           {want: Want{Verdict: explorer.Holds}},
-		"a sample":        {options: explorer.Options{Depth: new(2)}, want: Want{NoViolation: true}},
-		"a strict sample": {explorer.Options{Depth: new(2)}, Want{NoViolation: true, Strict: true}, "explorer.CaveatPreventedFault"},
+		"holds":    {want: Want{Verdict: explorer.Holds}, says: "explorer.CaveatPreventedFault"},
+		"a sample": {explorer.Options{Depth: new(2)}, Want{NoViolation: true}, "explorer.CaveatPreventedFault"},
+		"accepted": {want: Want{Verdict: explorer.Holds, Accept: []explorer.Caveat{{Kind: explorer.CaveatPreventedFault}}}},
 	} {
 		wantFailure(t, name, check(t.Context(), t, Case{System: sys, Options: c.options, Want: c.want}, time.Minute), c.says)
 	}
@@ -84,15 +84,15 @@ func TestTheCaveatsOfLiveness(t *testing.T) {
 		"only sampled":                {9, unproved, Want{NoViolation: true}, ""},
 		"only sampled, and strict":    {9, unproved, Want{NoViolation: true, Strict: true}, "CaveatUnprovedLiveness"},
 		"proved by the case":          {9, unproved, Want{Proved: proved, Strict: true}, ""},
-		"a stall":                     {9, stall, Want{NoViolation: true}, "Want.AcceptStalls"},
+		"a stall":                     {9, stall, Want{NoViolation: true}, "CaveatStall"},
 		"all stalls are accepted":     {9, stall, Want{NoViolation: true, Strict: true, AcceptStalls: true}, ""},
 		"this stall is accepted":      {9, stall, Want{NoViolation: true, Accept: []explorer.Caveat{{Kind: stall, Property: "p"}}}, ""},
-		"another stall is accepted":   {9, stall, Want{NoViolation: true, Accept: []explorer.Caveat{{Kind: stall, Property: "q"}}}, "Want.AcceptStalls"},
-		"a stall and a proof":         {9, stall, Want{Proved: proved}, ""},
+		"another stall is accepted":   {9, stall, Want{NoViolation: true, Accept: []explorer.Caveat{{Kind: stall, Property: "q"}}}, "CaveatStall"},
+		"a stall and a proof":         {9, stall, Want{Proved: proved}, "CaveatStall"},
 		"a strict stall with a proof": {9, stall, Want{Proved: proved, Strict: true}, "CaveatStall"},
 	} {
 		r := &explorer.Report{
-			Verdict: explorer.Incomplete, Caveats: []explorer.Caveat{{Kind: c.caveat, Property: "p"}},
+			Verdict: explorer.Incomplete, Caveats: []explorer.Caveat{{Kind: c.caveat, Property: "p", IsOfSample: c.caveat == unproved}},
 			Properties: []explorer.PropertyReport{{Name: "p", Verdict: explorer.Incomplete, Tested: 1}},
 			Effort:     &explorer.Effort{SampledRuns: map[string]int64{"p": c.runs}},
 		}
@@ -107,7 +107,7 @@ func TestAStopExcusesNoStall(t *testing.T) {
 	r.Properties = []explorer.PropertyReport{{Name: "goal", Kind: never.Kind.String(), Verdict: explorer.Incomplete, Tested: 1}}
 	r.Effort = &explorer.Effort{SampledRuns: map[string]int64{"goal": 1}}
 	c := Case{System: sys, Want: Want{NoViolation: true}}
-	wantFailure(t, "the stall", checkExtent(t.Context(), t, c, c.Options, r), "Want.AcceptStalls")
+	wantFailure(t, "the stall", checkExtent(t.Context(), t, c, c.Options, r), "CaveatStall")
 	c.Want.AcceptStalls = true
 	wantFailure(t, "the accepted stall", checkExtent(t.Context(), t, c, c.Options, r), "")
 }
@@ -118,17 +118,13 @@ func TestAProofHasItsOwnCaveats(t *testing.T) {
 	spec := model.Spec[bool]{Starts: []bool{false}, Next: func(_ bool, step func(string, bool)) { step("finish", true) }}
 	sys.Properties = []model.Property{model.Refines("p", spec, func(v model.View) bool { return model.StateOf[int](v, 1) == 3 })}
 	want := Want{Proved: map[string]int{"max-timeouts": 2}}
-	wantFailure(t, "not strict", check(t.Context(), t, Case{System: sys, Want: want}, time.Minute), "")
-	want.Strict = true
-	wantFailure(t, "strict", check(t.Context(), t, Case{System: sys, Want: want}, time.Minute), `(idle-property): with max-timeouts=2, "p" has had nothing to check`)
+	wantFailure(t, "the proof", check(t.Context(), t, Case{System: sys, Want: want}, time.Minute), `(idle-property): with max-timeouts=2, "p" has had nothing to check`)
 }
 
-func TestStrictTwins(t *testing.T) {
+func TestACaveatFailsTwins(t *testing.T) {
 	pair := Twins{Broken: stopsAt(2), Fixed: stopsAt(1), MustProve: true}
 	pair.Fixed.System.Properties = append(pair.Fixed.System.Properties, withAbsentRole().Properties[1])
-	wantFailure(t, "not strict", checkTwins(t.Context(), t, pair, time.Minute), "")
-	pair.Strict = true
-	wantFailure(t, "strict", checkTwins(t.Context(), t, pair, time.Minute), "set Twins.Accept to")
+	wantFailure(t, "by default", checkTwins(t.Context(), t, pair, time.Minute), "set this field of the Twins:\n    Accept: ")
 	pair.Accept = []explorer.Caveat{{Kind: explorer.CaveatAbsentRole}}
 	wantFailure(t, "accepted", checkTwins(t.Context(), t, pair, time.Minute), "")
 }

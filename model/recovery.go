@@ -1,0 +1,159 @@
+package model
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// A fault and the restart after it are one move. Further faults between the writes of that restart belong to the same move,
+// because an agent sends nothing before its last write, so nobody can see when they happen.
+//
+// A move spends each budget once. So a run can have more faults than a budget, but no move has.
+
+// mostSetbacks turns restarts that leave ever more disks into an error. They would otherwise fill the memory.
+const mostSetbacks = 200
+
+// misuse is the value of a panic that is no violation, but a mistake in the model; see package call.
+type misuse string
+
+func (m misuse) Misuse() string { return string(m) }
+
+// againPhrase begins the part of Move.Action that describes a fault during a restart.
+const againPhrase = "and in its restart"
+
+// InterruptsRestart is only for caulk's engine.
+// It reports whether the label or the Action of a move has a fault between the writes of Restart.
+func InterruptsRestart(text string) bool { return strings.Contains(text, againPhrase) }
+
+// SiteOf is only for caulk's engine.
+// It returns the Site of an agent, whose Node can be a copy of that in the system.
+func SiteOf(s *System, id ID, n Node, spent []Budget) Site {
+	at := Site{Node: n, Self: id, Agents: len(s.Agents), Spent: spent, SlowRestarts: s.SlowRestarts}
+	if !n.CanInterrupt() {
+		return at
+	}
+	if limit, isLimited := s.Budgets[Restarts]; interruptible(s, id) {
+		at.InARow.Restarts = math.MaxInt
+		if isLimited {
+			at.InARow.Restarts = limit
+		}
+	}
+	if losesPower(s, id) {
+		at.InARow.PowerFailures = s.Budgets[PowerFailures]
+	}
+	return at
+}
+
+// setback is what one or more faults in a row leave of an agent.
+type setback struct {
+	move   Move
+	local  Local // its State is the disk
+	spends []Budget
+}
+
+// restarted returns the outcomes of a fault that leaves the agent a disk. The first has no further fault.
+func (at Site) restarted(m Move, l Local, disk any, spends ...Budget) (all []Outcome) {
+	l.State = disk
+	setbacks := []setback{{m, l, spends}}
+	for i := 0; i < len(setbacks); i++ {
+		if i == mostSetbacks {
+			panic(misuse(fmt.Sprintf("crashes in a row between the writes of Restart leave more than %d different disks: lower the budget of restarts", mostSetbacks)))
+		}
+		s := setbacks[i]
+		faults := at.furtherFaults(s)
+		var up Outcome
+		if !at.SlowRestarts || faults != nil {
+			up = at.resumedAfter(s)
+		}
+		for _, later := range at.setbacksDuring(s, up.Next.State, faults) {
+			isSame := func(known setback) bool {
+				return reflect.DeepEqual(known.local.State, later.local.State) && slices.Equal(budgetsOf(known), budgetsOf(later))
+			}
+			if !slices.ContainsFunc(setbacks, isSame) {
+				setbacks = append(setbacks, later)
+			}
+		}
+		if at.SlowRestarts {
+			s.local.Down = true
+			up = Outcome{Move: s.move, Next: s.local, Timing: at.allStopped()}
+		}
+		up.Spends = budgetsOf(s)
+		all = append(all, up)
+	}
+	return all
+}
+
+// resumedAfter restarts the agent. A panic has no outcome that could show the faults in a row, so its text gets them.
+func (at Site) resumedAfter(s setback) Outcome {
+	if InterruptsRestart(s.move.Action) {
+		defer func() {
+			switch p := recover().(type) {
+			case nil:
+			case interface{ Misuse() string }:
+				panic(p)
+			default:
+				panic(fmt.Sprintf("after the agent %s: %v", s.move.Action, p))
+			}
+		}()
+	}
+	return at.resumed(s.move, s.local, s.local.State)
+}
+
+func budgetsOf(s setback) (budgets []Budget) {
+	for _, b := range s.spends {
+		if !slices.Contains(budgets, b) {
+			budgets = append(budgets, b)
+		}
+	}
+	return budgets
+}
+
+// furtherFaults returns the faults that can interrupt the restart after a setback.
+func (at Site) furtherFaults(s setback) (faults []interruption) {
+	add := func(f interruption, most int) {
+		for _, b := range s.spends {
+			if b == f.spends {
+				most--
+			}
+		}
+		if most > 0 && !slices.Contains(at.Spent, f.spends) {
+			faults = append(faults, f)
+		}
+	}
+	add(interruption{spends: Restarts, leaves: afterCrash}, at.InARow.Restarts)
+	add(interruption{spends: PowerFailures, leaves: afterPowerFailure}, at.InARow.PowerFailures)
+	return faults
+}
+
+// setbacksDuring returns what some faults can leave of the restart that leads from a setback to a state.
+func (at Site) setbacksDuring(s setback, state any, faults []interruption) (later []setback) {
+	if faults == nil {
+		return nil
+	}
+	for i, written := range at.Node.Writes(s.local.State, state) {
+		for _, f := range faults {
+			for _, r := range f.leaves(at, written) {
+				next := setback{s.move, s.local, append(slices.Clip(s.spends), f.spends)}
+				next.local.State, next.local.Incarnation = r.disk, at.nextIncarnation(s.local)
+				next.move.Action = fmt.Sprintf("%s %s %s after write %d", cmp.Or(s.move.Action, plainActions[s.move.Kind]), againPhrase, r.does, i+1)
+				later = append(later, next)
+			}
+		}
+	}
+	return later
+}
+
+// plainActions has the words for the faults whose Action is empty unless another follows.
+var plainActions = map[MoveKind]string{Restart: "crashes", PowerFailure: "loses power", RollForward: "is upgraded", RollBack: "is rolled back"}
+
+// withLaterFaults returns the label of a fault, followed by the faults during its restart.
+func withLaterFaults(label string, m Move) string {
+	if i := strings.Index(m.Action, againPhrase); i >= 0 {
+		return label + " " + m.Action[i:]
+	}
+	return label
+}

@@ -1,0 +1,66 @@
+package scenario
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
+)
+
+type till struct {
+	Requests   int
+	Sums       struct{ Charges int }
+	IsBusy     bool // it is false again at the end
+	IsOverpaid bool // it only records the bug
+}
+
+// cashier charges for the requests of which its function says so. Only the network repeats a request.
+type cashier struct{ charges, becomesBusy func(s till) bool }
+
+func (cashier) Fresh(model.ID, []model.ID, int) (till, []model.Message[string]) {
+	return till{}, model.Send(1, "pay")
+}
+
+func (c cashier) Receive(s till, m model.Message[string]) (till, []model.Message[string]) {
+	if m.Body == "done" {
+		s.IsBusy = false
+		return s, nil
+	}
+	if c.charges(s) {
+		s.Sums.Charges++
+	}
+	s.Requests, s.IsBusy, s.IsOverpaid = min(s.Requests+1, 2), c.becomesBusy(s), s.Sums.Charges > 1
+	return s, model.Send(1, "done")
+}
+
+func TestAFixMustStillChangeItsFields(t *testing.T) {
+	always, never, first := func(till) bool { return true }, func(till) bool { return false }, func(s till) bool { return s.Requests == 0 }
+	twin := func(c cashier, network model.Network) explorer.Twin {
+		once := model.EachAgent("charged once", func(_ model.ID, s till) error {
+			if s.IsOverpaid {
+				return errors.New("it is charged again")
+			}
+			return nil
+		})
+		sys := model.System{Agents: []model.Node{model.Of(c)}, Network: network, Properties: []model.Property{once}}
+		if network == model.Bag {
+			sys.Budgets = map[model.Budget]int{model.Duplicates: 1}
+		}
+		return explorer.Twin{System: sys}
+	}
+	for name, c := range map[string]struct {
+		fixed cashier
+		says  string
+	}{
+		"a real fix":    {cashier{first, always}, ""},
+		"never charges": {cashier{never, always}, "only the broken twin has a change of Sums.Charges of agent 1:"},
+		"never works":   {cashier{first, never}, "only the broken twin has a change of IsBusy of agent 1:"},
+	} {
+		for _, network := range []model.Network{model.Bag, model.Set} {
+			pair := Twins{Broken: twin(cashier{always, always}, network), Fixed: twin(c.fixed, network)}
+			wantFailure(t, name+" on a "+network.String(), checkTwins(t.Context(), t, pair, time.Minute), c.says)
+		}
+	}
+}
