@@ -49,6 +49,7 @@ type Subject struct {
 type request struct {
 	Subject      Subject
 	IsSecond     bool // it has the other order and the other clock
+	WantsTexts   bool // it wants each result, and not only a digest of each run
 	ClearsFields bool // see withClearedFields
 }
 
@@ -137,6 +138,7 @@ func (c *Children) compare(ctx context.Context, r request) error {
 	if reflect.DeepEqual(answers[0], answers[1]) {
 		return nil
 	}
+	r.WantsTexts = true
 	return c.confirm(ctx, r)
 }
 

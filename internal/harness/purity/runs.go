@@ -2,6 +2,7 @@ package purity
 
 import (
 	"cmp"
+	"encoding/binary"
 	"fmt"
 	"hash/fnv"
 	"math/rand/v2"
@@ -38,20 +39,21 @@ type run struct {
 	random  *rand.Rand
 	pause   func() // after each move
 
+	hasTexts   bool // otherwise its only result is a digest of all, which is much faster
 	isMirrored bool
 	isExtreme  bool // it always takes the first alternative, so that its mirror takes the last
 	results    []result
 }
 
-// makeRuns returns the results of some pairs of runs, by the number of the run. If isReversed, the mirror comes first in each pair.
-func makeRuns(sys *model.System, pairs int, isReversed bool, pause func()) [][]result {
+// makeRuns returns the results of some pairs of runs, by the number of the run. In the second child, the mirror comes first in each pair.
+func makeRuns(sys *model.System, pairs int, asked *request, pause func()) [][]result {
 	all := make([][]result, 2*pairs)
 	for number := range all {
-		if isReversed {
+		if asked.IsSecond {
 			number ^= 1
 		}
 		pair := uint64(number / 2)
-		r := run{sys: sys, random: rand.New(rand.NewPCG(pair, 0)), pause: pause, isMirrored: number%2 == 1, isExtreme: pair == 0}
+		r := run{sys: sys, random: rand.New(rand.NewPCG(pair, 0)), pause: pause, hasTexts: asked.WantsTexts, isMirrored: number%2 == 1, isExtreme: pair == 0}
 		if err := r.make(); err != nil {
 			r.record("the run", "it ends with an error") // its text can have an address
 		}
@@ -217,7 +219,10 @@ func (r *run) recordMoves(at stepper.State, c candidate, moves []stepper.Choice)
 		count += len(m.Sent)
 		texts = append(texts, strings.TrimSpace(fmt.Sprintf("%s %s gives the state %s, and sends %s", m.Move.Action, m.Move.Choice, r.stateText(m.Next, c.agent), r.textOf(r.stepper.Messages(m.Sent)))))
 	}
-	site := r.caller.SiteOf(c.kind, c.agent, at.Local(c.agent), c.message).String()
+	site := ""
+	if r.hasTexts {
+		site = r.caller.SiteOf(c.kind, c.agent, at.Local(c.agent), c.message).String()
+	}
 	r.record(site, strings.Join(texts, "; "))
 	r.record(site, fmt.Sprintf("it has %d outcomes, with %d messages", len(moves), count)) // this is the same with any nonce of the setup
 }
@@ -243,5 +248,12 @@ func (r *run) record(call, text string) {
 	const longest = 400
 	digest := fnv.New64a()
 	digest.Write([]byte(text))
+	if !r.hasTexts {
+		for _, earlier := range r.results {
+			digest.Write(binary.LittleEndian.AppendUint64(nil, earlier.Digest))
+		}
+		r.results = append(r.results[:0], result{Digest: digest.Sum64()})
+		return
+	}
 	r.results = append(r.results, result{printable.Shorten(call, longest), printable.Shorten(text, longest), digest.Sum64()})
 }

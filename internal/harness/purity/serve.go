@@ -38,14 +38,14 @@ func Serve(t *testing.T, find func(Subject) *model.System) {
 		sys := *found
 		sys.Properties = sys.AllProperties()
 		if r.ClearsFields {
-			return runsWithClearedFields(t, &sys, r.IsSecond)
+			return runsWithClearedFields(t, &sys, r)
 		}
 		return withOwnClock(t, func() [][]result {
 			if !r.IsSecond {
-				return makeRuns(&sys, pairsOfRuns, false, func() {})
+				return makeRuns(&sys, pairsOfRuns, r, func() {})
 			}
 			time.Sleep(later)
-			return makeRuns(&sys, pairsOfRuns, true, func() { time.Sleep(step) })
+			return makeRuns(&sys, pairsOfRuns, r, func() { time.Sleep(step) })
 		})
 	})
 }
@@ -63,11 +63,11 @@ func withOwnClock(t *testing.T, f func() [][]result) [][]result {
 
 // runsWithClearedFields returns a pair of runs for each result of withClearedFields. All have the same
 // clock, because a cleared field can stand for the real one.
-func runsWithClearedFields(t *testing.T, sys *model.System, isReversed bool) (all [][]result) {
+func runsWithClearedFields(t *testing.T, sys *model.System, r *request) (all [][]result) {
 	for _, cleared := range withClearedFields(sys) {
 		// The agents are not written for such a value. With a step of 0, a loop can fill the memory.
 		limit := time.AfterFunc(time.Second, func() { os.Exit(1) })
-		all = append(all, withOwnClock(t, func() [][]result { return makeRuns(cleared, 1, isReversed, func() {}) })...)
+		all = append(all, withOwnClock(t, func() [][]result { return makeRuns(cleared, 1, r, func() {}) })...)
 		limit.Stop()
 	}
 	return all
