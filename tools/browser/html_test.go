@@ -107,7 +107,7 @@ func TestFileWithoutViolation(t *testing.T) {
 	b.do(chromedp.Navigate(explored(t, 0, "--algo", "mark3")))
 	b.says("holds: every property, in all 49 states")
 	b.until("document.querySelector('#report').checkVisibility()")
-	b.do(chromedp.Navigate(explored(t, 0, "--algo", "mark1")))
+	b.do(chromedp.Navigate(explored(t, 0, "--algo", "mark1", "--accept", "halt")))
 	b.says("agent 3 is halted")
 	b.moves(3)
 	b.numbered("1,2,3")

@@ -247,6 +247,10 @@ func pairs() map[string]scenario.Twins {
 	for _, a := range natural() {
 		all["twins/"+a.Name] = scenario.Twins{Name: a.Name, Broken: variant(a, 0), Fixed: variant(a, 1), MustProve: true, Strict: true}
 	}
+	// The fix is proved with four agents, of which none ever has to back off.
+	withoutBackoff := all["twins/mesh"]
+	withoutBackoff.Accept = []explorer.Caveat{{Kind: explorer.CaveatLostActivity}}
+	all["twins/mesh"] = withoutBackoff
 	maps.Copy(all, mended())
 	return all
 }

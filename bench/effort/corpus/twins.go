@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/scenario"
 )
 
@@ -80,7 +81,7 @@ func judgeTwins(pair scenario.Twins, r *explorer.TwinsReport) error {
 	case len(r.Proof.Caveats) > 0:
 		return fmt.Errorf("something else may have removed the violation: %s", strings.Join(r.Proof.Caveats, "; "))
 	}
-	for _, c := range r.Fixed.Caveats {
+	for _, c := range caveats.Unaccepted(r.Fixed.Caveats, pair.Accept) {
 		if pair.Strict || !c.IsOfSample {
 			return fmt.Errorf("the fixed twin has a caveat: %+v", c)
 		}

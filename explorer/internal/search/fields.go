@@ -15,20 +15,20 @@ type Field struct {
 	Path  string   // such as "Log.Length"; empty for the whole state
 }
 
-// Fields tells of each field of the agents whether the table has two values for it. The table can have more states than
-// a search has reached, so a field is only called constant if it was.
-func (s *Search) Fields() (isChanged map[Field]bool) {
+// Fields tells of each wanted field whether the table has two values for it. The table can have more states than
+// a search has reached, so a field is only called constant if it was. For such a field, it decodes the whole table.
+func (s *Search) Fields(isWanted func(Field) bool) (isChanged map[Field]bool) {
 	isChanged = map[Field]bool{}
 	for a := range s.Sys.Agents {
 		id, first := model.ID(a+1), map[Field]string{}
-		isOpen := func(f Field) bool { return !isChanged[f] }
+		isOpen := func(f Field) bool { return !isChanged[f] && isWanted(f) }
 		for i := range s.Sys.Agents[a].States {
 			state := &s.Sys.Agents[a].States[i]
 			if !state.Runs() || !call.GetsCopies(s.Sys.Model.Node(id)) {
 				continue
 			}
 			values := ValuesOf(s.Sys.Model, id, s.Sys.Caller.Local(id, state.Bytes).State, isOpen)
-			if len(values) == 0 {
+			if len(values) == 0 && !state.IsOld { // the newer version can have more fields
 				break
 			}
 			for f, value := range values { //tidy:unordered it fills maps

@@ -23,6 +23,18 @@ const (
 	movesOfLongRun = 200
 )
 
+func anyField(search.Field) bool { return true }
+
+// likeChangedIn returns a function that selects the fields which a search has changed, in any setting. A proof reads only
+// these, because a constant field needs its whole table. That saves a tenth of the time of twins/diverge in the corpus.
+func likeChangedIn(s *search.Search) func(search.Field) bool {
+	paths := map[string]bool{}
+	for f, isChanged := range s.Fields(anyField) { //tidy:unordered it fills a set
+		paths[f.Path] = paths[f.Path] || isChanged
+	}
+	return func(f search.Field) bool { return paths[f.Path] }
+}
+
 // changedInGoodRuns returns those of some fields that a system changes in a good run. It can miss some.
 func changedInGoodRuns(ctx context.Context, sys model.System, properties []model.Property, fields map[search.Field]bool) map[search.Field]bool {
 	changed := map[search.Field]bool{}

@@ -26,7 +26,7 @@ type losses struct {
 
 	fields map[search.Field]bool // that the fixed twin has, but does not change
 
-	// All activities of the fixed twin are known, or all values of its fields, and not only a sample.
+	// All activities of the fixed twin are known, or all values of one of these fields, and not only a sample.
 	isCertain, areFieldsCertain bool
 }
 
@@ -86,7 +86,7 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 	lost := losses{activities: map[search.Activity]bool{}, ofPath: maps.Clone(proved.activities)}
 	before := newSurvey(t, broken, c.broken.Properties, func(s *search.Search) (isEnough bool) {
 		if s.Found != nil { // a hunt also meets rare activities, which a sample of the fixed twin can miss by chance
-			lost.activities, lost.fields = s.Activities(), s.Fields()
+			lost.activities, lost.fields = s.Activities(), s.Fields(anyField)
 			maps.DeleteFunc(lost.fields, func(_ search.Field, isChanged bool) bool { return !isChanged })
 		}
 		for _, p := range s.Checker.Properties {
@@ -100,9 +100,7 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 	before.hunt(effort.Survey.Of(t.Unit))
 	lost.keep(ofProof.activities)
 	lost.isCertain = ofProof.activities != nil && namesSenders(ofProof.activities)
-	if lost.areFieldsCertain = ofProof.fields != nil; lost.areFieldsCertain {
-		lost.keepFields(ofProof.fields)
-	}
+	maps.DeleteFunc(lost.fields, func(f search.Field, _ bool) bool { return ofProof.fields[f] })
 	if before.err != nil || lost.areNone() {
 		return lost, before.err
 	}
@@ -111,7 +109,7 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 		lost.keep(s.Activities())
 		lost.isCertain = lost.isCertain || hasSeenAll(s)
 		if len(lost.fields) > 0 {
-			lost.keepFields(s.Fields())
+			lost.keepFields(s.Fields(func(f search.Field) bool { return lost.fields[f] }))
 			lost.areFieldsCertain = lost.areFieldsCertain || hasSeenAll(s)
 		}
 		lost.sometimes = slices.DeleteFunc(lost.sometimes, func(name string) bool {
@@ -128,6 +126,10 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 	}
 	after.searchBreadthFirst(effort.LastSurvey.Of(c.fixed.Work))
 	maps.Copy(lost.activities, lost.ofPath)
+	for f := range lost.fields { //tidy:unordered any one suffices
+		_, isProvedConstant := ofProof.fields[f]
+		lost.areFieldsCertain = lost.areFieldsCertain || isProvedConstant
+	}
 	return lost, after.err
 }
 
