@@ -74,6 +74,11 @@ func cases() map[string]scenario.Case {
 	add("part/", provesPart("one leader", "terms", 2), map[string]explorer.Twin{"reconfig": variant(&reconfig.Algorithm, 1)})
 	add("part/", provesPart("nothing lost", "changes", 1), map[string]explorer.Twin{"queue": with(&queue.Algorithm, nil)})
 	add("part/", provesWhole(), map[string]explorer.Twin{"alllogs": {System: withEnd(allLogs(8))}})
+
+	// In this small setting, a timer that finds a lagging follower never expires.
+	small := all["holds/isr-small"]
+	small.Want.Accept = []explorer.Caveat{{Kind: explorer.CaveatIdleTimer}}
+	all["holds/isr-small"] = small
 	return all
 }
 
