@@ -48,6 +48,7 @@ func checkPurity(c *command.Call, sys *model.System) error {
 	if c.CheckPurity == nil || c.Context.Err() != nil {
 		return nil
 	}
+	defer c.Watchdog.Pause()()                                  // it would leave the children behind
 	err := c.CheckPurity(context.WithoutCancel(c.Context), sys) // the search is over, so its status would not show an interrupt
 	if unknown, isUnknown := errors.AsType[*purity.UnknownError](err); isUnknown {
 		c.Logf("note: %s", unknown)

@@ -2,10 +2,12 @@ package explorer
 
 import (
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"os"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -17,22 +19,24 @@ import (
 
 // A method with type parameters is in no program unless some code calls it, so model.Of cannot see it. Only the source shows it.
 
-// genericMethod matches the declaration of one. The groups are its receiver's type and its name.
-var genericMethod = regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)(?:\[[^\]]*\])?\) (\w+)\[`)
+// genericMethod is the declaration of one.
+type genericMethod struct{ receiver, name string }
 
-// genericMethodsIn has the declarations that genericMethod matches, by folder.
+// genericMethodsIn has the declarations, by folder.
 var genericMethodsIn struct {
 	sync.Mutex
-	folders map[string][][]string
+	folders map[string][]genericMethod
 }
 
 // checkGenericMethods returns an error if an optional method of an agent has type parameters. Without the source, it finds none.
 func checkGenericMethods(sys *model.System) error {
+	isChecked := map[reflect.Type]bool{}
 	for i, n := range sys.Agents {
 		t := audit.AgentType(n)
-		if t == nil {
+		if t == nil || isChecked[t] {
 			continue
 		}
+		isChecked[t] = true
 		if method := genericMethodOf(t, t, nil, map[reflect.Type]bool{}); method != "" {
 			return fmt.Errorf("the method %s of %s has type parameters, so caulk cannot call it: remove them", method, sys.NameOf(model.ID(i+1)))
 		}
@@ -42,7 +46,7 @@ func checkGenericMethods(sys *model.System) error {
 
 // genericMethodOf returns an optional method that an agent lacks, although a type declares it, or one that this type embeds.
 // outer has the declarations beside the types that embed it.
-func genericMethodOf(agent, t reflect.Type, outer [][]string, isVisited map[reflect.Type]bool) string {
+func genericMethodOf(agent, t reflect.Type, outer []genericMethod, isVisited map[reflect.Type]bool) string {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
@@ -53,9 +57,9 @@ func genericMethodOf(agent, t reflect.Type, outer [][]string, isVisited map[refl
 	name, _, _ := strings.Cut(t.Name(), "[")
 	declarations := slices.Concat(declarationsBeside(t), outer)
 	for _, declared := range declarations {
-		_, isVisible := agent.MethodByName(declared[2])
-		if declared[1] == name && slices.Contains(audit.OptionalMethods, declared[2]) && !isVisible {
-			return declared[2]
+		_, isVisible := agent.MethodByName(declared.name)
+		if declared.receiver == name && slices.Contains(audit.OptionalMethods, declared.name) && !isVisible {
+			return declared.name
 		}
 	}
 	if t.Kind() != reflect.Struct {
@@ -74,7 +78,7 @@ func genericMethodOf(agent, t reflect.Type, outer [][]string, isVisited map[refl
 
 // declarationsBeside returns the generic methods in the package of a type. It finds that by another method of the type. If it
 // has none, or the program was built with -trimpath, it tries the working directory, which in a test is often that package.
-func declarationsBeside(t reflect.Type) [][]string {
+func declarationsBeside(t reflect.Type) []genericMethod {
 	for _, receiver := range []reflect.Type{t, reflect.PointerTo(t)} {
 		for m := range receiver.Methods() {
 			if !m.Func.IsValid() { // t is an interface
@@ -90,7 +94,7 @@ func declarationsBeside(t reflect.Type) [][]string {
 	return declarationsIn(folder)
 }
 
-func declarationsIn(folder string) [][]string {
+func declarationsIn(folder string) []genericMethod {
 	cache := &genericMethodsIn
 	cache.Lock()
 	defer cache.Unlock()
@@ -101,13 +105,32 @@ func declarationsIn(folder string) [][]string {
 	files, _ := os.ReadDir(folder) // a program need not have its source
 	for _, file := range files {
 		if strings.HasSuffix(file.Name(), ".go") {
-			text, _ := os.ReadFile(filepath.Join(folder, file.Name())) // likewise
-			all = append(all, genericMethod.FindAllStringSubmatch(string(text), -1)...)
+			all = append(all, declarationsOf(filepath.Join(folder, file.Name()))...)
 		}
 	}
 	if cache.folders == nil {
-		cache.folders = map[string][][]string{}
+		cache.folders = map[string][]genericMethod{}
 	}
 	cache.folders[folder] = all
+	return all
+}
+
+func declarationsOf(file string) (all []genericMethod) {
+	parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)
+	if err != nil { // it is no part of the program
+		return nil
+	}
+	for _, declaration := range parsed.Decls {
+		f, isFunction := declaration.(*ast.FuncDecl)
+		if !isFunction || f.Recv.NumFields() == 0 || f.Type.TypeParams == nil {
+			continue
+		}
+		for n := range ast.Preorder(f.Recv.List[0].Type) {
+			if receiver, isName := n.(*ast.Ident); isName { // later names are its type parameters
+				all = append(all, genericMethod{receiver.Name, f.Name.Name})
+				break
+			}
+		}
+	}
 	return all
 }

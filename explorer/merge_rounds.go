@@ -143,11 +143,16 @@ func (r *Report) addStallsOf(shard *Report) {
 		}
 		e.Stalls = append(e.Stalls, s)
 		slices.SortFunc(e.Stalls, func(a, b Stall) int { return cmp.Compare(rank(a.Property), rank(b.Property)) })
-		for _, c := range shard.Caveats {
-			if c.Kind == CaveatStall && c.Property == s.Property {
-				r.Caveats = append(slices.Clip(r.Caveats), c)
-			}
+		isLater := func(c Caveat) bool { // than this stall, in the report of one machine
+			isOfLiveness := c.Kind == CaveatStall || c.Kind == CaveatUnprovedLiveness
+			return isOfLiveness && rank(c.Property) >= rank(s.Property) || c.Kind == CaveatSmallerViolation
 		}
+		at := slices.IndexFunc(r.Caveats, isLater)
+		if at < 0 {
+			at = len(r.Caveats)
+		}
+		isOther := func(c Caveat) bool { return c.Kind != CaveatStall || c.Property != s.Property }
+		r.Caveats = slices.Concat(r.Caveats[:at], slices.DeleteFunc(slices.Clone(shard.Caveats), isOther), r.Caveats[at:])
 	}
 }
 

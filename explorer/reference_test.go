@@ -158,20 +158,21 @@ func (w world) outcomes(s *model.System, kind model.MoveKind, id model.ID, about
 	var all []moved
 	for _, o := range kind.Outcomes(at, private(w.agents[id-1]), private(m)) {
 		spends := slices.DeleteFunc(slices.Clone(o.Spends), func(b model.Budget) bool { _, limited := w.left[b]; return !limited })
-		if slices.ContainsFunc(spends, func(b model.Budget) bool { return w.left[b] == 0 }) || w.isEarly(s, id, o) {
+		left := maps.Clone(w.left)
+		for _, b := range spends {
+			left[b]--
+		}
+		if slices.ContainsFunc(spends, func(b model.Budget) bool { return left[b] < 0 }) || w.isEarly(s, id, o) {
 			continue
 		}
 		survive := slices.DeleteFunc(slices.Clone(rest), func(n model.Message[any]) bool { return lost(o.Move, n) })
-		next := world{slices.Clone(w.agents), survive, maps.Clone(w.left), w.memory, w.moves + 1, w.cuts, w.deadlines, w.broken, new("")}
+		next := world{slices.Clone(w.agents), survive, left, w.memory, w.moves + 1, w.cuts, w.deadlines, w.broken, new("")}
 		next.agents[id-1] = o.Next
 		next.reconnect(s, o.Move)
 		sent := slices.DeleteFunc(slices.Clone(o.Sent), func(m model.Message[any]) bool { return !next.canSend(s, pairEnd{id, m.To}) })
 		next.inFlight = slices.Concat(next.inFlight, sent)
 		next.wind(s, id, o.Timing)
 		next.loseOnCuts(s)
-		for _, b := range spends {
-			next.left[b]--
-		}
 		next.observe(s, model.Event{
 			Move: o.Move, Agent: id, Before: w.agents[id-1].State, After: o.Next.State, Sent: o.Sent,
 		})

@@ -1,12 +1,17 @@
 package explorer_test
 
 import (
+	"bytes"
 	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -104,6 +109,88 @@ func TestAFaultInterruptsRestart(t *testing.T) {
 				t.Errorf("%s, %s: %s, with the violation %+v", name, o.Search, r.Verdict, r.Violation)
 			}
 		}
+	}
+}
+
+// booting counts its restarts in First, with a write of its own. Second counts those that have ended.
+type booting struct{ compactor }
+
+func (booting) Fresh(model.ID, []model.ID, int) (files, []model.Message[ticket]) { return files{}, nil }
+
+func (booting) Restart(_ model.ID, _ []model.ID, _ int, disk files) (files, []model.Message[ticket]) {
+	return files{disk.First + 1, disk.Second + 1}, nil
+}
+
+func (booting) Label(s files) string { return fmt.Sprint(s) }
+
+func (booting) Writes(before, after files) []files { return []files{{after.First, before.Second}} }
+
+func TestEachFaultInARowSpendsItsBudget(t *testing.T) {
+	type budgets = map[model.Budget]int
+	atMost := func(boots int) []model.Property {
+		return []model.Property{model.Always("few boots", func(v model.View) error {
+			return errorIf(model.StateOf[files](v, 1).First+model.StateOf[files](v, 2).First > boots)
+		})}
+	}
+	var working booting // a proof needs a move that is no fault
+	working.actions = action("work", func(s files) (files, []model.Message[ticket], bool) { return files{s.First, 9}, nil, s.Second == 0 })
+	for name, sys := range map[string]model.System{
+		"restarts":      {Budgets: budgets{model.Restarts: 3}},
+		"slow restarts": {Budgets: budgets{model.Restarts: 3}, SlowRestarts: true},
+		"both faults":   {Budgets: budgets{model.Restarts: 1, model.PowerFailures: 2}},
+		"on a set":      {Budgets: budgets{model.PowerFailures: 3}, Network: model.Set},
+		"on fifo":       {Budgets: budgets{model.Restarts: 3}, Network: model.Fifo},
+		"with cuts":     {Budgets: budgets{model.Restarts: 3, model.Partitions: 1}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sys.Agents = []model.Node{model.Of(working), model.Of(booting{})}
+			if sys.Budgets[model.Restarts] > 0 {
+				sys.Restart = []model.ID{1, 2}
+			}
+			sys.Properties = atMost(3)
+			want := reference(sys)
+			compareCounts(t, engineCounts(t, sys, 1, want), want)
+			if r := explore(t, sys, explorer.Options{Search: explorer.DFS}); r.Verdict != explorer.Holds {
+				t.Errorf("depth first, the system is %s, with the violation %+v", r.Verdict, r.Violation)
+			}
+			if err := compareDirectWalks(&sys, 1, map[model.MoveKind]bool{}); err != nil {
+				t.Error(err)
+			}
+			if sys.Network == model.Set {
+				if r := swept(t, sys); r.Verdict != explorer.Holds || !r.Effort.IsBySweep {
+					t.Errorf("after a sweep, the system is %s, with the effort %+v", r.Verdict, r.Effort)
+				}
+			}
+			sys.Properties = nil
+			newSymbolicClaims().compareStates(t, sys, symbolic.Options{})
+		})
+	}
+}
+
+// uninterrupted is a compactor whose Restart v0.2.0 has not asked for its writes.
+type uninterrupted struct{ compactor }
+
+func (uninterrupted) Writes(_, _ files) []files { return nil }
+
+func TestAnOlderCheckpointGetsTheFaultsInARow(t *testing.T) {
+	stays := model.EachAgent("the data stays", func(_ model.ID, s files) error { return errorIf(s == files{}) })
+	sys := model.System{Agents: []model.Node{model.Of(uninterrupted{})}, Restart: []model.ID{1}, Properties: []model.Property{stays}}
+	older := bytes.Replace(checkpointOf(t, sys, explorer.Options{Depth: new(1)}), []byte(`"revision":4`), []byte(`"revision":3`), 1)
+	file := filepath.Join(t.TempDir(), "search")
+	if err := os.WriteFile(file, seal(older), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	sys.Agents[0] = model.Of(compactor{deletesFirst: true})
+	if r := explore(t, sys, explorer.Options{Resume: file}); r.Violation == nil || !hasNoteWith(r, "searched again from the start") {
+		t.Errorf("the system is %s, with the notes %q", r.Verdict, r.Notes)
+	}
+}
+
+func TestEndlessFaultsInARowAreAnError(t *testing.T) {
+	sys := model.System{Agents: []model.Node{model.Of(booting{})}, Restart: []model.ID{1}}
+	_, err := explorer.Explore(t.Context(), sys, explorer.Options{})
+	if err == nil || !strings.Contains(err.Error(), "more than 200 different disks") {
+		t.Errorf("the error is %v", err)
 	}
 }
 

@@ -1,5 +1,7 @@
 package live
 
+import "github.com/caulk-go/caulk/internal/agent/engine"
+
 // Writes counts the writes to disk in a step, so that caulk can try a crash or a power failure between two of them.
 // Make it a field of the object's storage, and call Done after each write. It has an effect only if
 // Adapter.Writes is set.
@@ -57,11 +59,6 @@ type count struct {
 	elsewhere int // those that a new object has counted; a crash there would leave no object
 }
 
-// misuse is the value of a panic that is no violation, but a mistake in the adapter; see package call.
-type misuse string
-
-func (m misuse) Misuse() string { return string(m) }
-
 // Writes implements model.Node. It repeats the last step between the two states, with a crash after each
 // write except the last. If power can fail, the last counts too, because a sync can follow it.
 func (a node[N, M]) Writes(before, after any) (disks []any) {
@@ -70,7 +67,7 @@ func (a node[N, M]) Writes(before, after any) (disks []any) {
 	step := a.nodes.steps[[2]State[N]{b, after.(State[N])}]
 	a.nodes.running.Unlock()
 	if all := step.writes.done + step.writes.elsewhere; step.writes.elsewhere > 0 && (all > 1 || a.Buffers()) {
-		panic(misuse("Adapter.Restart writes to a copy of the storage, so caulk cannot try a second fault between these writes: " +
+		panic(engine.Misuse("Adapter.Restart writes to a copy of the storage, so caulk cannot try a second fault between these writes: " +
 			"let the new object keep the pointer to the storage that has the live.Writes"))
 	}
 	for step.input.writes = 1; step.input.writes <= step.writes.done; step.input.writes++ {

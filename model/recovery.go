@@ -7,20 +7,15 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/caulk-go/caulk/internal/agent/engine"
 )
 
 // A fault and the restart after it are one move. Further faults between the writes of that restart belong to the same move,
-// because an agent sends nothing before its last write, so nobody can see when they happen.
-//
-// A move spends each budget once. So a run can have more faults than a budget, but no move has.
+// because an agent sends nothing before its last write, so nobody can see when they happen. Each of them spends its budget.
 
 // mostSetbacks turns restarts that leave ever more disks into an error. They would otherwise fill the memory.
 const mostSetbacks = 200
-
-// misuse is the value of a panic that is no violation, but a mistake in the model; see package call.
-type misuse string
-
-func (m misuse) Misuse() string { return string(m) }
 
 // againPhrase begins the part of Move.Action that describes a fault during a restart.
 const againPhrase = "and in its restart"
@@ -58,33 +53,50 @@ type setback struct {
 // restarted returns the outcomes of a fault that leaves the agent a disk. The first has no further fault.
 func (at Site) restarted(m Move, l Local, disk any, spends ...Budget) (all []Outcome) {
 	l.State = disk
+	if at.InARow.Restarts == 0 && at.InARow.PowerFailures == 0 {
+		return []Outcome{at.outcomeOf(setback{m, l, spends}, nil)}
+	}
 	setbacks := []setback{{m, l, spends}}
 	for i := 0; i < len(setbacks); i++ {
 		if i == mostSetbacks {
-			panic(misuse(fmt.Sprintf("crashes in a row between the writes of Restart leave more than %d different disks: lower the budget of restarts", mostSetbacks)))
+			panic(engine.Misuse(fmt.Sprintf("faults in a row between the writes of Restart leave more than %d different disks: allow fewer restarts and power failures", mostSetbacks)))
 		}
 		s := setbacks[i]
 		faults := at.furtherFaults(s)
-		var up Outcome
-		if !at.SlowRestarts || faults != nil {
-			up = at.resumedAfter(s)
+		if faults == nil {
+			all = append(all, at.outcomeOf(s, nil))
+			continue
 		}
+		up := at.resumedAfter(s)
 		for _, later := range at.setbacksDuring(s, up.Next.State, faults) {
-			isSame := func(known setback) bool {
-				return reflect.DeepEqual(known.local.State, later.local.State) && slices.Equal(budgetsOf(known), budgetsOf(later))
-			}
-			if !slices.ContainsFunc(setbacks, isSame) {
+			if !slices.ContainsFunc(setbacks, later.isCoveredBy) {
 				setbacks = append(setbacks, later)
 			}
 		}
-		if at.SlowRestarts {
-			s.local.Down = true
-			up = Outcome{Move: s.move, Next: s.local, Timing: at.allStopped()}
-		}
-		up.Spends = budgetsOf(s)
-		all = append(all, up)
+		all = append(all, at.outcomeOf(s, &up))
 	}
 	return all
+}
+
+// isCoveredBy reports whether another setback leaves the same disk, and spends no more of any budget.
+func (s setback) isCoveredBy(other setback) bool {
+	spendsMore := func(b Budget) bool { return countOf(other.spends, b) > countOf(s.spends, b) }
+	return !slices.ContainsFunc(other.spends, spendsMore) && reflect.DeepEqual(s.local.State, other.local.State)
+}
+
+// outcomeOf returns the outcome of a setback that no further fault follows. up is the result of resumedAfter, or nil if that is unknown.
+func (at Site) outcomeOf(s setback, up *Outcome) (o Outcome) {
+	switch {
+	case at.SlowRestarts:
+		s.local.Down = true
+		o = Outcome{Move: s.move, Next: s.local, Timing: at.allStopped()}
+	case up != nil:
+		o = *up
+	default:
+		o = at.resumedAfter(s)
+	}
+	o.Spends = s.spends
+	return o
 }
 
 // resumedAfter restarts the agent. A panic has no outcome that could show the faults in a row, so its text gets them.
@@ -103,24 +115,19 @@ func (at Site) resumedAfter(s setback) Outcome {
 	return at.resumed(s.move, s.local, s.local.State)
 }
 
-func budgetsOf(s setback) (budgets []Budget) {
-	for _, b := range s.spends {
-		if !slices.Contains(budgets, b) {
-			budgets = append(budgets, b)
+func countOf(budgets []Budget, b Budget) (count int) {
+	for _, other := range budgets {
+		if other == b {
+			count++
 		}
 	}
-	return budgets
+	return count
 }
 
 // furtherFaults returns the faults that can interrupt the restart after a setback.
 func (at Site) furtherFaults(s setback) (faults []interruption) {
 	add := func(f interruption, most int) {
-		for _, b := range s.spends {
-			if b == f.spends {
-				most--
-			}
-		}
-		if most > 0 && !slices.Contains(at.Spent, f.spends) {
+		if most > countOf(s.spends, f.spends) && !slices.Contains(at.Spent, f.spends) {
 			faults = append(faults, f)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/agent/audit"
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/agent/refine"
 )
 
@@ -91,7 +92,7 @@ func refinement(name string, spec *refine.Machine, mapped func(v View) refine.St
 	withCopy := func(v View, s refine.State) refine.Mapped { return refine.Mapped{s, mapped(v.(copier).Copy())} }
 	p := EveryStep(name, func(before, after View) error {
 		if len(before.Population()) == 0 {
-			panic(refine.Misuse("model.Refines needs a system of agents: in the test of a service, use model.EveryStep"))
+			panic(engine.Misuse("model.Refines needs a system of agents: in the test of a service, use model.EveryStep"))
 		}
 		auditor := audit.Of(before)
 		since := auditor.ReadsSoFar()
@@ -136,7 +137,7 @@ func (p Property) AtStart(s *System) (start Property, ok bool) {
 // withoutNetwork is the view of a mapping.
 type withoutNetwork struct {
 	View
-	mistake refine.Misuse
+	mistake engine.Misuse
 }
 
 func (v *withoutNetwork) refuseMistake() {

@@ -64,3 +64,59 @@ func TestAFixMustStillChangeItsFields(t *testing.T) {
 		}
 	}
 }
+
+type errands struct {
+	Done, Receipt int
+	IsCharged     [4]bool // by the number of the order
+	IsOverpaid    bool
+}
+
+// shopper orders three things, one after the other. Only the network repeats an order.
+type shopper struct {
+	ignoresRepeats bool
+	last           int             // the order after which it stops
+	receipt        func(n int) int // after so many orders
+}
+
+func (shopper) Fresh(model.ID, []model.ID, int) (errands, []model.Message[int]) {
+	return errands{}, model.Send(1, 1)
+}
+
+func (p shopper) Receive(s errands, m model.Message[int]) (errands, []model.Message[int]) {
+	if s.IsCharged[m.Body] {
+		s.IsOverpaid = !p.ignoresRepeats
+		return s, nil
+	}
+	s.IsCharged[m.Body], s.Done, s.Receipt = true, m.Body, p.receipt(m.Body)
+	if s.Done == p.last {
+		return s, nil
+	}
+	return s, model.Send(1, m.Body+1)
+}
+
+func TestAFixMustNotStopEarly(t *testing.T) {
+	twin := func(p shopper) explorer.Twin {
+		once := model.EachAgent("charged once", func(_ model.ID, s errands) error {
+			if s.IsOverpaid {
+				return errors.New("it is charged again")
+			}
+			return nil
+		})
+		budgets := map[model.Budget]int{model.Duplicates: 1}
+		return explorer.Twin{System: model.System{Agents: []model.Node{model.Of(p)}, Budgets: budgets, Properties: []model.Property{once}}}
+	}
+	each := func(n int) int { return n }
+	for name, c := range map[string]struct {
+		fixed shopper
+		says  string
+	}{
+		"a real fix":             {shopper{true, 3, each}, ""},
+		"one receipt for all":    {shopper{true, 3, func(n int) int { return n / 3 * 3 }}, ""},
+		"other numbers":          {shopper{true, 3, func(n int) int { return 100 + n }}, ""},
+		"stops after the first":  {shopper{true, 1, each}, "the last value of Done of agent 1 (3)"},
+		"stops before the third": {shopper{true, 2, each}, "the last value of Done of agent 1 (3)"},
+	} {
+		pair := Twins{Broken: twin(shopper{false, 3, each}), Fixed: twin(c.fixed)}
+		wantFailure(t, name, checkTwins(t.Context(), t, pair, time.Minute), c.says)
+	}
+}

@@ -3,6 +3,7 @@ package scenario
 import (
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -74,6 +75,11 @@ func (recovering) Persist(requests int) int { return requests }
 
 func (r recovering) Restart(model.ID, []model.ID, int, int) (int, []ballot) { return r.state(), nil }
 
+// watching reads the clock when a connection breaks.
+type watching struct{ grantor }
+
+func (watching) Disconnected(int, model.Break) (int, []ballot) { return time.Now().Year(), nil }
+
 // sided has two actions, of which only the first to be called ever works.
 type sided struct {
 	grantor
@@ -122,11 +128,18 @@ func TestHiddenStateAndClocksAreRefused(t *testing.T) {
 	isFirstWithNonce, nonce := firstOf[model.ID](), rand.Int()
 	withNonce := granting(model.Of(recovering{func(_ int, from model.ID) bool { return isFirstWithNonce(from) }, func() int { return nonce }}))
 	withNonce.Restart, withNonce.Budgets = restarting.Restart, restarting.Budgets
+	usedWithNonce := withNonce
+	usedWithNonce.Agents = append(slices.Clip(granting(model.Of(&voteKeeper{votedFor: 2})).Agents), model.Of(recovering{grantsFirst, func() int { return nonce }}))
+	usedWithNonce.Restart = []model.ID{4}
+	noticing := granting(model.Of(watching{grantsFirst}))
+	noticing.Network, noticing.Budgets = model.TCP, map[model.Budget]int{model.Disconnects: 1}
 	systems := map[string]model.System{
-		"closure":    granting(model.Of(grantor(func(_ int, from model.ID) bool { return isFirstVoter(from) }))),
-		"clock":      granting(model.Of(grantor(func(n int, _ model.ID) bool { return n == 0 || time.Since(started) > time.Hour }))),
-		"used field": granting(model.Of(&voteKeeper{votedFor: 2})),
-		"action":     granting(model.Of(sided{grantsFirst, firstOf[string]()})),
+		"notice":                noticing,
+		"used field, and nonce": usedWithNonce,
+		"closure":               granting(model.Of(grantor(func(_ int, from model.ID) bool { return isFirstVoter(from) }))),
+		"clock":                 granting(model.Of(grantor(func(n int, _ model.ID) bool { return n == 0 || time.Since(started) > time.Hour }))),
+		"used field":            granting(model.Of(&voteKeeper{votedFor: 2})),
+		"action":                granting(model.Of(sided{grantsFirst, firstOf[string]()})),
 		"choice": granting(model.Choosing(func(c model.Chooser) model.Node {
 			return model.Of(grantor(func(int, model.ID) bool { return isFirstChoice(model.Choose(c, 1, 2)) }))
 		})),
@@ -175,6 +188,15 @@ func TestNothingIsKnownIfAChildCannotRepeatTheSetup(t *testing.T) {
 	err := enroll(t, "case", granting(model.Of(grantor(grantsFirst)))).check(t.Context())
 	if _, isUnknown := errors.AsType[*purity.UnknownError](err); !isUnknown {
 		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestChildrenCanBeTurnedOff(t *testing.T) {
+	t.Setenv("CAULK_CHILDREN", "off")
+	isFirst := firstOf[model.ID]()
+	sys := granting(model.Of(grantor(func(_ int, from model.ID) bool { return isFirst(from) })))
+	if err := enroll(t, "case", sys).check(t.Context()); err != nil {
+		t.Errorf("children have run: %v", err)
 	}
 }
 

@@ -217,6 +217,14 @@ func (s *Stepper) WithoutUndeliverable(st State) State {
 	return st
 }
 
+// leftOf is Left for engine.Affords.
+func (st State) leftOf(b model.Budget) int {
+	if left, isLimited := st.left[b]; isLimited {
+		return left
+	}
+	return -1
+}
+
 // Left returns the rest of a budget; ok is false if the system does not limit it.
 func (s *Stepper) Left(st State, b model.Budget) (left int, ok bool) {
 	left, ok = st.left[b]

@@ -75,10 +75,13 @@ func cases() map[string]scenario.Case {
 	add("part/", provesPart("nothing lost", "changes", 1), map[string]explorer.Twin{"queue": with(&queue.Algorithm, nil)})
 	add("part/", provesWhole(), map[string]explorer.Twin{"alllogs": {System: withEnd(allLogs(8))}})
 
-	// In this small setting, a timer that finds a lagging follower never expires.
-	small := all["holds/isr-small"]
-	small.Want.Accept = []explorer.Caveat{{Kind: explorer.CaveatIdleTimer}}
-	all["holds/isr-small"] = small
+	// Each has a timer that never expires: in isr for a lagging follower, in serialread for
+	// a request that is always answered first, and in standby those that only the other role uses.
+	for _, name := range []string{"holds/isr-small", "holds/serialread", "holds/standby"} {
+		c := all[name]
+		c.Want.Accept = []explorer.Caveat{{Kind: explorer.CaveatIdleTimer}}
+		all[name] = c
+	}
 	return all
 }
 

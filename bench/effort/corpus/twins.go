@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/harness/pass"
 	"github.com/caulk-go/caulk/scenario"
 )
 
@@ -66,7 +66,7 @@ func settingText(lowered map[string]int) string {
 }
 
 // judgeTwins returns why scenario.RunTwins would fail a pair with MustProve, or nil. It leaves out the
-// rules of that function for a search that a limit has ended, and for a setting or a property that was never exercised.
+// rules of that function for a search that a limit has ended, and for a property that no sample has tested.
 func judgeTwins(pair scenario.Twins, r *explorer.TwinsReport) error {
 	bug := r.Broken.Violation
 	switch {
@@ -81,10 +81,9 @@ func judgeTwins(pair scenario.Twins, r *explorer.TwinsReport) error {
 	case len(r.Proof.Caveats) > 0:
 		return fmt.Errorf("something else may have removed the violation: %s", strings.Join(r.Proof.Caveats, "; "))
 	}
-	for _, c := range caveats.Unaccepted(r.Fixed.Caveats, pair.Accept) {
-		if pair.Strict || !c.IsOfSample {
-			return fmt.Errorf("the fixed twin has a caveat: %+v", c)
-		}
+	proved := []explorer.PropertyReport{{Name: bug.Property, Verdict: explorer.Holds}}
+	if o := pass.Judge(r.Fixed, pass.Terms{Accept: pair.Accept, IsStrict: pair.Strict, Proved: proved}); !o.Passes() {
+		return fmt.Errorf("the fixed twin has a caveat: %+v", o)
 	}
 	return nil
 }

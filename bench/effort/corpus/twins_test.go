@@ -12,7 +12,8 @@ import (
 func TestTwinsAreJudgedByTheirReport(t *testing.T) {
 	found := &explorer.Report{Violation: &explorer.Violation{Property: "p"}}
 	report := func(proof *explorer.Proof, verdict explorer.Verdict, caveats ...explorer.Caveat) *explorer.TwinsReport {
-		return &explorer.TwinsReport{Broken: found, Fixed: &explorer.Report{Verdict: verdict, Caveats: caveats}, Proof: proof}
+		fixed := &explorer.Report{Verdict: verdict, Caveats: caveats, Properties: []explorer.PropertyReport{{Name: "p", Tested: 1}}}
+		return &explorer.TwinsReport{Broken: found, Fixed: fixed, Proof: proof}
 	}
 	whole, smaller := &explorer.Proof{}, &explorer.Proof{Lowered: map[string]int{"agents": 2}}
 	idle, stall := explorer.Caveat{Kind: explorer.CaveatIdleTimer, IsOfSample: true}, explorer.Caveat{Kind: explorer.CaveatStall}

@@ -61,7 +61,7 @@ func (e *Effort) listener(slot int) func(news) {
 func (e *Effort) learn(slot int, s *search.Search, finder string) {
 	f := verdict.Of(s, s.Found != nil)
 	if f.IsComplete && e.session.WantsActivities {
-		f.Activities, f.Fields = s.Activities(), s.Fields(e.session.WantsField)
+		f.Activities, f.Fields = s.Activities(), s.Fields(e.session.EnoughValues)
 	}
 	if f.IsViolated() && !e.found.IsViolated() {
 		e.answer.Shown, e.answer.FoundBy = s, finder

@@ -32,7 +32,7 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 			if k == model.PowerInterrupt {
 				budget = model.PowerFailures
 			}
-			failure := &Effect{Kind: k, Spends: uint16(maskOf(t.Budgets, []model.Budget{budget})), Fault: true, Fails: true}
+			failure := &Effect{Kind: k, Cost: t.costOf([]model.Budget{budget}), Fault: true, Fails: true}
 			moves = append(moves, Transition{failure, state, Unseen})
 			continue
 		}

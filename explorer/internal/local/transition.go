@@ -22,10 +22,10 @@ type Effect struct {
 	Action string   // the name of an own action
 	Sent   []uint32 // in order; can contain a message several times
 	Kind   model.MoveKind
-	Spends uint16 // a bit mask of the budgets that it reduces by one
-	Fate   engine.Fate
-	Fault  bool
-	Fails  bool // the user code fails: this is an error if the budgets permit the move
+	Cost
+	Fate  engine.Fate
+	Fault bool
+	Fails bool // the user code fails: this is an error if the budgets permit the move
 
 	// These are zero without an Environment.
 	Needs  Needs         `json:",omitzero"` // the conditions of the move
@@ -33,6 +33,37 @@ type Effect struct {
 	Cut    uint32        `json:",omitzero"` // of a partition or its healing: the index of the cut, plus 1
 
 	Choice string `json:",omitzero"` // see model.Move
+}
+
+// Cost is what a move takes from the budgets. They are given by their indexes in Table.Budgets.
+type Cost struct {
+	Spends uint16 // a bit mask of the budgets that it reduces by one
+	Again  string `json:",omitzero"` // a byte with the budget of each further reduction, which faults in a row make
+}
+
+// Amount returns by how much the move reduces a budget.
+func (c Cost) Amount(budget int) uint32 {
+	amount := uint32(c.Spends >> budget & 1)
+	for i := range len(c.Again) {
+		if int(c.Again[i]) == budget {
+			amount++
+		}
+	}
+	return amount
+}
+
+// costOf returns the cost for the Spends of an outcome.
+func (t *Table) costOf(spends []model.Budget) (c Cost) {
+	for _, b := range spends {
+		switch i := slices.Index(t.Budgets, b); {
+		case i < 0:
+		case c.Spends>>i&1 == 0:
+			c.Spends |= 1 << i
+		default:
+			c.Again += string(rune(i))
+		}
+	}
+	return c
 }
 
 // IsAssumed reports whether the move happens only if the assumptions of the system hold after it.
@@ -53,7 +84,7 @@ type effects map[uint64]*Effect
 // get returns the effect of an outcome in a table that sends these messages.
 func (c effects) get(t *Table, o *call.Outcome, sent []uint32) *Effect {
 	kind, action := o.Move.Kind, o.Move.Action
-	spends, needs := uint16(maskOf(t.Budgets, o.Spends)), Needs(0)
+	cost, needs := t.costOf(o.Spends), Needs(0)
 	h := maphash.String(seed, action) + uint64(kind)
 	if t.Env != nil {
 		needs = maskOf(t.Conditions, o.Spends)
@@ -67,8 +98,8 @@ func (c effects) get(t *Table, o *call.Outcome, sent []uint32) *Effect {
 	}
 	e := c[h]
 	if e == nil || e.Kind != kind || e.Action != action || e.Choice != o.Move.Choice ||
-		e.Spends != spends || e.Needs != needs || e.Timing != o.Timing || !slices.Equal(e.Sent, sent) {
-		e = &Effect{Action: action, Choice: o.Move.Choice, Sent: sent, Kind: kind, Spends: spends, Fate: kind.Fate(t.Model.Network), Fault: kind.Fault(), Needs: needs, Timing: o.Timing}
+		e.Cost != cost || e.Needs != needs || e.Timing != o.Timing || !slices.Equal(e.Sent, sent) {
+		e = &Effect{Action: action, Choice: o.Move.Choice, Sent: sent, Kind: kind, Cost: cost, Fate: kind.Fate(t.Model.Network), Fault: kind.Fault(), Needs: needs, Timing: o.Timing}
 		c[h] = e
 		if kind.OfMessage() && len(sent) > 0 {
 			t.Answers = append(t.Answers, e)

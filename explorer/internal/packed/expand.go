@@ -215,7 +215,7 @@ func (r *Relation[K]) countMoves(k *K) (moves int) {
 		row := &r.agents[a].rows[stateset.Get(k, r.agents[a].Field)]
 		for i := range row.counts {
 			c := &row.counts[i]
-			if !r.affords(k, c.spends) {
+			if !r.affords(k, c.cost) {
 				continue
 			}
 			moves += c.own

@@ -217,9 +217,9 @@ func (r *Relation[K]) observe(next *K, tr *local.Transition) (changed, ok bool) 
 }
 
 // affords reports whether the budgets permit a move.
-func (r *Relation[K]) affords(k *K, spends uint16) bool {
-	for b := spends; b != 0; b &= b - 1 {
-		if stateset.Get(k, r.Codec.Extra[bits.TrailingZeros16(b)]) == 0 {
+func (r *Relation[K]) affords(k *K, cost local.Cost) bool {
+	for b := cost.Spends; b != 0; b &= b - 1 {
+		if budget := bits.TrailingZeros16(b); stateset.Get(k, r.Codec.Extra[budget]) < cost.Amount(budget) {
 			return false
 		}
 	}
@@ -236,14 +236,16 @@ func (r *Relation[K]) exhausted(k *K) (budgets uint16) {
 	return budgets
 }
 
-// spend reduces the budgets that a move needs. ok is false if one is exhausted.
+// spend reduces the budgets that a move needs. ok is false if one has too little left.
 func (r *Relation[K]) spend(next *K, tr *local.Transition) (ok bool) {
 	for b := tr.Spends; b != 0; b &= b - 1 {
-		f := r.Codec.Extra[bits.TrailingZeros16(b)]
-		if (*next)[f.Word]&f.Mask() == 0 {
+		budget := bits.TrailingZeros16(b)
+		f := r.Codec.Extra[budget]
+		amount := tr.Amount(budget)
+		if stateset.Get(next, f) < amount {
 			return false
 		}
-		(*next)[f.Word] -= 1 << f.Shift
+		(*next)[f.Word] -= uint64(amount) << f.Shift
 	}
 	return true
 }
@@ -256,7 +258,7 @@ func (r *Relation[K]) knowsOwnMoves(k *K) bool {
 			return false
 		}
 		for b := s.Omitted; b != 0; b &= b - 1 {
-			if r.affords(k, uint16(b&-b)) {
+			if r.affords(k, local.Cost{Spends: uint16(b & -b)}) {
 				return false
 			}
 		}

@@ -29,7 +29,7 @@ type masks[K stateset.Words] struct {
 
 // count contains the number of moves that need the same budgets.
 type count[K stateset.Words] struct {
-	spends   uint16
+	cost     local.Cost
 	own      int
 	messages []K // each bit is a move, if the message is in flight
 }
@@ -81,10 +81,10 @@ func (r *row[K]) count(tr *local.Transition, bit int) {
 	if r.counts == nil {
 		return
 	}
-	i := slices.IndexFunc(r.counts, func(c count[K]) bool { return c.spends == tr.Spends })
+	i := slices.IndexFunc(r.counts, func(c count[K]) bool { return c.cost == tr.Cost })
 	if i < 0 {
 		i = len(r.counts)
-		r.counts = append(r.counts, count[K]{spends: tr.Spends})
+		r.counts = append(r.counts, count[K]{cost: tr.Cost})
 	}
 	c := &r.counts[i]
 	if bit < 0 {

@@ -211,7 +211,7 @@ func (s *Search) ownActivities(of func(step) []Activity) map[Activity]bool {
 func (s *Search) affordsAny(f *global.State, steps map[step][]Activity) bool {
 	for a, state := range f.Agents {
 		for _, tr := range s.Sys.Agents[a].States[state].Own {
-			if hasCondition(tr.Effect) && global.Affords(*f, tr.Spends) && steps[step{a, tr.Effect}] != nil {
+			if hasCondition(tr.Effect) && global.Affords(*f, tr.Cost) && steps[step{a, tr.Effect}] != nil {
 				return true
 			}
 		}

@@ -15,13 +15,22 @@ type Field struct {
 	Path  string   // such as "Log.Length"; empty for the whole state
 }
 
-// Fields tells of each wanted field whether the table has two values for it. The table can have more states than
-// a search has reached, so a field is only called constant if it was. For such a field, it decodes the whole table.
-func (s *Search) Fields(isWanted func(Field) bool) (isChanged map[Field]bool) {
-	isChanged = map[Field]bool{}
+// Values is what the table has for a Field.
+type Values struct {
+	Most int             // the largest number of values in one agent, as far as Fields has counted
+	All  map[string]bool // the values in all agents, or nil if some may be missing
+}
+
+// IsChanged reports whether an agent has two values.
+func (v Values) IsChanged() bool { return v.Most > 1 }
+
+// Fields collects the values of each field, until an agent has enough of them; 0 leaves the field out. The table can have more
+// states than a search has reached, so a value is only missing if it was never there. For such a field, it decodes the whole table.
+func (s *Search) Fields(enough func(Field) int) map[Field]Values {
+	fields := map[Field]Values{}
+	isOpen := func(f Field) bool { return fields[f].Most < enough(f) }
 	for a := range s.Sys.Agents {
-		id, first := model.ID(a+1), map[Field]string{}
-		isOpen := func(f Field) bool { return !isChanged[f] && isWanted(f) }
+		id, own := model.ID(a+1), map[Field]map[string]bool{}
 		for i := range s.Sys.Agents[a].States {
 			state := &s.Sys.Agents[a].States[i]
 			if !state.Runs() || !call.GetsCopies(s.Sys.Model.Node(id)) {
@@ -32,14 +41,27 @@ func (s *Search) Fields(isWanted func(Field) bool) (isChanged map[Field]bool) {
 				break
 			}
 			for f, value := range values { //tidy:unordered it fills maps
-				if _, isKnown := first[f]; !isKnown {
-					first[f] = value
-				}
-				isChanged[f] = value != first[f]
+				own[f] = with(own[f], value)
+				fields[f] = Values{max(fields[f].Most, len(own[f])), with(fields[f].All, value)}
 			}
 		}
 	}
-	return isChanged
+	hasRepresentatives := s.Symmetry != nil || s.HasFolded() // one value then stands for others
+	for f, v := range fields {                               //tidy:unordered each field is changed by itself
+		if hasRepresentatives || !isOpen(f) {
+			fields[f] = Values{Most: v.Most}
+		}
+	}
+	return fields
+}
+
+// with adds a value to a set, which can be nil.
+func with(set map[string]bool, value string) map[string]bool {
+	if set == nil {
+		set = map[string]bool{}
+	}
+	set[value] = true
+	return set
 }
 
 // ValuesOf returns the texts of the wanted fields in the state of an agent. A map or a slice is one field.

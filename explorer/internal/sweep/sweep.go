@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
@@ -80,7 +81,7 @@ func Explore(s *search.Search, o Options) (r Result, err error) {
 	if !Covers(s) {
 		return Result{Ending: Uncovered}, s.Checker.Err
 	}
-	w := &sweep{Search: s, options: o, result: &r, starts: starts, marks: newMarks()}
+	w := &sweep{Search: s, options: o, result: &r, starts: starts, marks: newMarks(), costs: []local.Cost{{}}}
 	w.table = newTable(len(s.Sys.Agents), w.poll)
 	w.keepsStates = o.NoMerging
 	err = s.Sys.Caller.Watched(func() error { return symbolic.UntilStop(w.run) })
@@ -101,6 +102,15 @@ type sweep struct {
 	states [][]uint32 // by agent, the local states of the closed table
 	marks  *marks
 	sites  []*site
+	costs  []local.Cost // the few different ones of all steps; the first is zero
+}
+
+// numberOf returns the index of a cost, which it adds if that is new.
+func (w *sweep) numberOf(cost local.Cost) uint16 {
+	if !slices.Contains(w.costs, cost) {
+		w.costs = append(w.costs, cost)
+	}
+	return uint16(slices.Index(w.costs, cost))
 }
 
 // errEnded ends a sweep whose result is set.
@@ -213,7 +223,7 @@ func (w *sweep) makePhase(vectors *symbolic.Vectors) {
 	moves := make([][]symbolic.Step, len(phase))
 	for a, steps := range phase {
 		for _, s := range steps {
-			move := symbolic.Step{From: s.from, To: s.to, Clears: s.clears, Sends: w.items[s.sends], Spends: s.spends}
+			move := symbolic.Step{From: s.from, To: s.to, Clears: s.clears, Sends: w.items[s.sends], Cost: w.costs[s.cost]}
 			for _, label := range w.items[s.needs] {
 				move.Needs = append(move.Needs, w.items[label])
 			}

@@ -34,7 +34,7 @@ type step struct {
 type effect struct {
 	sends  list
 	marks  list   // see mark
-	spends uint16 // see local.Effect
+	cost   uint16 // an index in sweep.costs
 	clears bool   // the messages of the agent to itself are lost, before it sends any
 }
 
@@ -56,7 +56,7 @@ func compareButNeeds(x, y step) int {
 		}
 		return -1
 	}
-	return cmp.Or(cmp.Compare(x.to, y.to), cmp.Compare(x.sends, y.sends), cmp.Compare(x.marks, y.marks), cmp.Compare(x.spends, y.spends))
+	return cmp.Or(cmp.Compare(x.to, y.to), cmp.Compare(x.sends, y.sends), cmp.Compare(x.marks, y.marks), cmp.Compare(x.cost, y.cost))
 }
 
 func (t *table) size() (steps int) {

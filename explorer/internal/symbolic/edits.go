@@ -7,9 +7,11 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// An edit is what a move does to one level, other than that of its agent. A budget is reduced by one.
+// An edit is what a move does to one level, other than that of its agent.
 type edit struct {
 	level int
+
+	spends uint32 // of a budget
 
 	// Of a link, in this order.
 	needs          int     // a message without which the move is impossible, or noMessage
@@ -60,10 +62,10 @@ func (s *saturator) edited(c chain, value uint32) uint32 {
 	e := &s.edits[c]
 	switch s.levels[e.level].kind {
 	case ofBudget:
-		if value == 0 {
+		if value < e.spends {
 			return impossible
 		}
-		return value - 1
+		return value - e.spends
 	case ofObserver:
 		return s.observed(e.seen, value)
 	case ofCountdown:

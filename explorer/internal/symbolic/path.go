@@ -234,7 +234,7 @@ func (s *space) needBefore(next *need, m *move) *need {
 		value := &n.vector[e.level]
 		switch kind := s.levels[e.level].kind; {
 		case kind == ofBudget:
-			*value++
+			*value += e.spends
 		case kind == ofCuts && *value != e.cutsAfter:
 			return nil
 		case kind == ofLink && s.coversLinks:

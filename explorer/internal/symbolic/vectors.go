@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 )
 
@@ -25,7 +26,7 @@ type Step struct {
 	Needs    [][]uint32 // each element lists messages of one link, of which one must be there
 	Clears   bool       // the messages of the agent to itself are lost, before it sends any
 	Sends    []uint32
-	Spends   uint16
+	Cost     local.Cost
 
 	HasHappened bool // Saturate sets it if the step is possible in some state
 }
@@ -116,7 +117,10 @@ func (v *Vectors) moveOf(agent int, s *Step, isNeeded []bool) stepMove {
 		if slices.ContainsFunc(sends[at], func(sent uint32) bool { return isNeeded[sent] }) {
 			e.wakes = max(e.wakes, v.agentLevel[lv.link.to-1])
 		}
-		isSpent := lv.kind == ofBudget && s.Spends>>lv.index&1 != 0
+		if lv.kind == ofBudget {
+			e.spends = s.Cost.Amount(lv.index)
+		}
+		isSpent := e.spends > 0
 		if isSpent || e.clears || e.sends != 0 {
 			m.rest = v.chainOf(e)
 		}

@@ -177,7 +177,7 @@ func (g *Group) checkAgent(s situation, e int) error {
 // they can contain IDs. So can the order of the messages, unless they are in the same queue.
 func (g *Group) isImage(agent int, tr, candidate *local.Transition, e int) bool {
 	x, y := tr.Effect, candidate.Effect
-	if x.Kind != y.Kind || x.Spends != y.Spends || x.Needs != y.Needs || x.Timing != y.Timing || x.Fails != y.Fails || len(x.Sent) != len(y.Sent) {
+	if x.Kind != y.Kind || x.Cost != y.Cost || x.Needs != y.Needs || x.Timing != y.Timing || x.Fails != y.Fails || len(x.Sent) != len(y.Sent) {
 		return false
 	}
 	if next, known := g.image(item{agent, tr.Next}, e); !known || next.number != candidate.Next {

@@ -24,7 +24,8 @@ type losses struct {
 	// agent does the like.
 	ofPath map[search.Activity]bool
 
-	fields map[search.Field]bool // that the fixed twin has, but does not change
+	fields map[search.Field]bool   // that the fixed twin has, but does not change
+	ends   map[search.Field]string // see unreachedEnds
 
 	// All activities of the fixed twin are known, or all values of one of these fields, and not only a sample.
 	isCertain, areFieldsCertain bool
@@ -33,7 +34,7 @@ type losses struct {
 // doings contains what a proof has shown a twin to do. Each part can be nil.
 type doings struct {
 	activities map[search.Activity]bool
-	fields     map[search.Field]bool // see search.Search.Fields
+	fields     map[search.Field]search.Values // see search.Search.Fields
 }
 
 // namesSenders reports whether some activities have the sender of each message. A proof leaves out
@@ -58,10 +59,10 @@ func (l *losses) keep(kept map[search.Activity]bool) {
 }
 
 // keepFields removes the fields that the fixed twin changes or lacks.
-func (l *losses) keepFields(isChanged map[search.Field]bool) {
+func (l *losses) keepFields(fields map[search.Field]search.Values) {
 	maps.DeleteFunc(l.fields, func(f search.Field, _ bool) bool {
-		changes, has := isChanged[f]
-		return changes || !has
+		values, has := fields[f]
+		return values.IsChanged() || !has
 	})
 }
 
@@ -83,11 +84,10 @@ func (l *losses) areNone() bool {
 // findLosses surveys both twins. Each search has a part of the work, so it can miss a loss, and in
 // a large setting also report one in error. The error is errUnfinished, or that of a hang.
 func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved failure, ofProof doings) (losses, error) {
-	lost := losses{activities: map[search.Activity]bool{}, ofPath: maps.Clone(proved.activities)}
+	lost := losses{activities: map[search.Activity]bool{}, ofPath: maps.Clone(proved.activities), ends: c.unreachedEnds(broken, ofProof.fields)}
 	before := newSurvey(t, broken, c.broken.Properties, func(s *search.Search) (isEnough bool) {
 		if s.Found != nil { // a hunt also meets rare activities, which a sample of the fixed twin can miss by chance
-			lost.activities, lost.fields = s.Activities(), s.Fields(anyField)
-			maps.DeleteFunc(lost.fields, func(_ search.Field, isChanged bool) bool { return !isChanged })
+			lost.activities, lost.fields = s.Activities(), changedIn(s)
 		}
 		for _, p := range s.Checker.Properties {
 			if p.Reached() && !slices.Contains(lost.sometimes, p.Name) {
@@ -100,7 +100,7 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 	before.hunt(effort.Survey.Of(t.Unit))
 	lost.keep(ofProof.activities)
 	lost.isCertain = ofProof.activities != nil && namesSenders(ofProof.activities)
-	maps.DeleteFunc(lost.fields, func(f search.Field, _ bool) bool { return ofProof.fields[f] })
+	maps.DeleteFunc(lost.fields, func(f search.Field, _ bool) bool { return ofProof.fields[f].IsChanged() })
 	if before.err != nil || lost.areNone() {
 		return lost, before.err
 	}
@@ -109,7 +109,7 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 		lost.keep(s.Activities())
 		lost.isCertain = lost.isCertain || hasSeenAll(s)
 		if len(lost.fields) > 0 {
-			lost.keepFields(s.Fields(func(f search.Field) bool { return lost.fields[f] }))
+			lost.keepFields(s.Fields(forChangesOf(func(f search.Field) bool { return lost.fields[f] })))
 			lost.areFieldsCertain = lost.areFieldsCertain || hasSeenAll(s)
 		}
 		lost.sometimes = slices.DeleteFunc(lost.sometimes, func(name string) bool {

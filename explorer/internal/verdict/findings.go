@@ -51,9 +51,9 @@ type Direct struct {
 
 	HasHaltedOnMessage bool // a delivery has halted its receiver
 
-	Activities map[search.Activity]bool // nil unless somebody has asked for them
-	Fields     map[search.Field]bool    // likewise; see search.Search.Fields
-	Unused     search.Unused            // by a complete search without a violation
+	Activities map[search.Activity]bool       // nil unless somebody has asked for them
+	Fields     map[search.Field]search.Values // likewise; see search.Search.Fields
+	Unused     search.Unused                  // by a complete search without a violation
 }
 
 // Property is what searches have found out about one property.
@@ -78,10 +78,10 @@ type Proof struct {
 	Unchecked []model.Budget // the faults that no assumption restricts there, or that are left out
 
 	Evidence   search.Evidence
-	Activities map[search.Activity]bool // as in Direct; nil if it has paths that the system lacks
-	Fields     map[search.Field]bool    // likewise
-	Unused     search.Unused            // the system has no more paths, so it does not use these either
-	OnlyActs   bool                     // no message is ever delivered, and an action has an effect
+	Activities map[search.Activity]bool       // as in Direct; nil if it has paths that the system lacks
+	Fields     map[search.Field]search.Values // likewise
+	Unused     search.Unused                  // the system has no more paths, so it does not use these either
+	OnlyActs   bool                           // no message is ever delivered, and an action has an effect
 
 	// What it rests on, besides the premises of the system.
 	Assumptions  []string
@@ -126,9 +126,9 @@ type Smaller struct {
 	System  *model.System
 	States  int64
 
-	Decision    Decision                 // about the properties of its last search, except for sometimes properties
-	Activities  map[search.Activity]bool // as in Direct
-	Fields      map[search.Field]bool    // likewise
+	Decision    Decision                       // about the properties of its last search, except for sometimes properties
+	Activities  map[search.Activity]bool       // as in Direct
+	Fields      map[search.Field]search.Values // likewise
 	Assumptions []string
 
 	Holds    []string // the properties that hold and have had something to check, except for sometimes properties

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/caulk-go/caulk/internal/agent/engine"
 )
 
 // These limits turn a loop that chooses until it is content into an error. It would otherwise fill the memory.
@@ -40,11 +42,11 @@ func reversed(order Order) Order {
 
 // Script answers the questions of a handler.
 type Script struct {
-	order     Order      // nil between steps
-	label     *string    // see Pool.Following
-	questions []question // the way through the tree
-	asked     int        // in the current call
-	mistake   misuse     // that Answer has panicked with; the handler may recover
+	order     Order         // nil between steps
+	label     *string       // see Pool.Following
+	questions []question    // the way through the tree
+	asked     int           // in the current call
+	mistake   engine.Misuse // that Answer has panicked with; the handler may recover
 }
 
 type question struct {
@@ -52,12 +54,7 @@ type question struct {
 	left  []int    // the current answer, and those still to try
 }
 
-// misuse is the value of a panic that is no violation, but a mistake in the model; see package call.
-type misuse string
-
-func (m misuse) Misuse() string { return string(m) }
-
-const impure misuse = "it is not pure: model.Choose gets other alternatives when the call is repeated; sort what comes from a map, and modify no argument"
+const impure engine.Misuse = "it is not pure: model.Choose gets other alternatives when the call is repeated; sort what comes from a map, and modify no argument"
 
 // Answer returns the index of one of n alternatives, which text describes. The script can be nil.
 func (s *Script) Answer(n int, text func(i int) string) int {
@@ -68,7 +65,7 @@ func (s *Script) Answer(n int, text func(i int) string) int {
 	case n == 0:
 		panic("model.Choose has no alternative")
 	case s.asked == mostQuestions:
-		s.refuse(misuse(fmt.Sprintf("it calls model.Choose more than %d times: choose once among the valid values, instead of trying again", mostQuestions)))
+		s.refuse(engine.Misuse(fmt.Sprintf("it calls model.Choose more than %d times: choose once among the valid values, instead of trying again", mostQuestions)))
 	case s.asked == len(s.questions):
 		texts := make([]string, n)
 		for i := range texts {
@@ -102,7 +99,7 @@ func (s *Script) toTry(texts []string) []int {
 	return s.order(s.asked, len(texts))
 }
 
-func (s *Script) refuse(m misuse) {
+func (s *Script) refuse(m engine.Misuse) {
 	s.mistake = m
 	panic(m)
 }
@@ -141,7 +138,7 @@ func (s *Script) walk(order Order, label *string, step func() (more bool)) (ways
 	defer s.end()
 	for ways = 1; step() && s.mistake == "" && s.advance(); ways++ {
 		if ways == mostWays {
-			panic(misuse(fmt.Sprintf("its choices have more than %d results: offer fewer alternatives", mostWays)))
+			panic(engine.Misuse(fmt.Sprintf("its choices have more than %d results: offer fewer alternatives", mostWays)))
 		}
 	}
 	return ways
@@ -174,7 +171,7 @@ func (s *Script) end() {
 	}
 	switch p := recover().(type) {
 	case nil:
-	case misuse:
+	case engine.Misuse:
 		panic(p)
 	default:
 		panic(fmt.Sprintf("after choosing %s: %v", s.Text(), p))

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"github.com/caulk-go/caulk/internal/agent/engine"
 )
 
 // A stray question has no step that it belongs to: its Chooser is the zero value, or its handler cannot choose. Answer then panics, but
@@ -12,7 +14,7 @@ import (
 // recorded for the goroutine. That is slow, and so happens only after such a mistake.
 
 // ErrStray is the value with which Answer panics for a stray question.
-const ErrStray misuse = "model.Choose works only in Receive and in the Do of an action, with the Chooser that model.Choosing has given to this agent"
+const ErrStray engine.Misuse = "model.Choose works only in Receive and in the Do of an action, with the Chooser that model.Choosing has given to this agent"
 
 var (
 	strays     atomic.Int64 // the number of stray questions in this process

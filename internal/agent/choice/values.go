@@ -1,5 +1,7 @@
 package choice
 
+import "github.com/caulk-go/caulk/internal/agent/engine"
+
 // Package call checks the arguments and encodes the results of a step when all its alternatives are done. That is too late for
 // a handler that writes its choice into shared memory: all results would show the last alternative, and if that is also the old
 // value, nothing would look modified. So both happen after each alternative, too.
@@ -9,7 +11,7 @@ func (p *Pool) Protect(arguments ...any) (check func()) {
 	encoding, err := p.codec.Append(nil, arguments)
 	return func() {
 		if err == nil && !p.codec.IsEncoding(string(encoding), arguments) {
-			panic(misuse("it is not pure: it modifies the state or the message passed to it; work on copies (slices.Clone, maps.Clone)"))
+			panic(engine.Misuse("it is not pure: it modifies the state or the message passed to it; work on copies (slices.Clone, maps.Clone)"))
 		}
 	}
 }

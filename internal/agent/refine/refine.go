@@ -10,11 +10,12 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/internal/values/diff"
 )
 
-// Machine is a specification. It is safe for concurrent use. Its methods panic with a Misuse if a state is not a plain
+// Machine is a specification. It is safe for concurrent use. Its methods panic with an engine.Misuse if a state is not a plain
 // value, or if the function of its steps modifies a state.
 type Machine struct {
 	codec    *canonical.Codec
@@ -44,12 +45,6 @@ type step struct {
 	name string
 	to   State
 }
-
-// Misuse is the value of a panic that is no violation, but a mistake in the model; see package call.
-type Misuse string
-
-// Misuse returns the cause and the cure.
-func (m Misuse) Misuse() string { return string(m) }
 
 // New returns the specification with states of a type. next calls its argument for each step of a state.
 func New(states reflect.Type, starts []any, next func(state any, step func(name string, next any))) *Machine {
@@ -106,7 +101,7 @@ func (m *Machine) Encode(state any) State {
 		encoding, err = m.codec.Append(nil, state)
 	}
 	if err != nil {
-		panic(Misuse("a state of its specification is not a plain value: " + err.Error()))
+		panic(engine.Misuse("a state of its specification is not a plain value: " + err.Error()))
 	}
 	return State{string(encoding), state}
 }
@@ -140,7 +135,7 @@ func (m *Machine) stepsOf(from State) []step {
 		bytes += overhead + len(name) + len(to)
 	})
 	if !m.Encode(state).Equal(from) { // later steps would include the changes of earlier ones
-		panic(Misuse("Next of its specification modifies the state passed to it: work on copies (slices.Clone, maps.Clone)"))
+		panic(engine.Misuse("Next of its specification modifies the state passed to it: work on copies (slices.Clone, maps.Clone)"))
 	}
 	if hasErrors { // another error with the same text can have other steps
 		return steps

@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/caulk-go/caulk/internal/agent/engine"
 )
 
 type colour int
@@ -66,7 +68,7 @@ func TestMisuse(t *testing.T) {
 	} {
 		func() {
 			defer func() {
-				if got, _ := recover().(Misuse); !strings.Contains(got.Misuse(), c.want) {
+				if got, _ := recover().(engine.Misuse); !strings.Contains(got.Misuse(), c.want) {
 					t.Errorf("got %q, want %q", got, c.want)
 				}
 			}()

@@ -3,13 +3,14 @@ package refine
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/engine"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 )
 
 // States are compared by their content, so an error that the system makes equals one that the specification makes. But two sentinel
 // errors can have the same content, too. The functions in this file panic if a start or a move is allowed only for that reason.
 
-const confusedSentinels = Misuse("its specification and its mapping have different sentinel errors with the same text, " +
+const confusedSentinels = engine.Misuse("its specification and its mapping have different sentinel errors with the same text, " +
 	"and model.Refines compares errors by their content: give them different texts, or use the same one")
 
 // Mapped contains the result of the mapping for a state of the system, and its result for a copy of that state.

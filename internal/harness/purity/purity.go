@@ -50,7 +50,7 @@ type request struct {
 	Subject      Subject
 	IsSecond     bool // it has the other order and the other clock
 	WantsTexts   bool // it wants each result, and not only a digest of each run
-	ClearsFields bool // see withClearedFields
+	ClearsFields bool // see clearableFields
 }
 
 // Children repeats calls in two child processes, which it starts when it first needs them. It is safe for concurrent use.
@@ -99,7 +99,7 @@ func (c *Children) Check(ctx context.Context, subject Subject, sys *model.System
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	err := c.compare(ctx, request{Subject: subject})
-	if err == nil && len(withClearedFields(sys)) > 0 {
+	if (err == nil || err == errSetup) && len(clearableFields(sys)) > 0 {
 		if impure, isImpure := errors.AsType[*call.ImpureError](c.compare(ctx, request{Subject: subject, ClearsFields: true})); isImpure {
 			return impure
 		}

@@ -61,10 +61,11 @@ func withOwnClock(t *testing.T, f func() [][]result) [][]result {
 	return <-results
 }
 
-// runsWithClearedFields returns a pair of runs for each result of withClearedFields. All have the same
+// runsWithClearedFields returns a pair of runs for each of the clearableFields, without its value. All have the same
 // clock, because a cleared field can stand for the real one.
 func runsWithClearedFields(t *testing.T, sys *model.System, r *request) (all [][]result) {
-	for _, cleared := range withClearedFields(sys) {
+	for _, f := range clearableFields(sys) {
+		cleared := withValues(sys, f.cleared)
 		// The agents are not written for such a value. With a step of 0, a loop can fill the memory.
 		limit := time.AfterFunc(time.Second, func() { os.Exit(1) })
 		all = append(all, withOwnClock(t, func() [][]result { return makeRuns(cleared, 1, r, func() {}) })...)
@@ -73,14 +74,14 @@ func runsWithClearedFields(t *testing.T, sys *model.System, r *request) (all [][
 	return all
 }
 
-// withClearedFields returns a system for each field that a handler could have written before the search, as in a unit
-// test. A child repeats that, too. In the system, that field is zero again in all agents of its type.
-func withClearedFields(sys *model.System) (systems []*model.System) {
-	type field struct {
-		owner reflect.Type
-		index int
-	}
-	var fields []field
+// field is one of the values that were given to model.Of. Its owner is a pointer to a struct.
+type field struct {
+	owner reflect.Type
+	index int
+}
+
+// clearableFields returns the fields that a handler could have written before the search, as in a unit test. A child repeats that, too.
+func clearableFields(sys *model.System) (fields []field) {
 	for _, n := range sys.Agents {
 		for _, value := range valuesOf(n) {
 			v := reflect.ValueOf(value)
@@ -94,15 +95,7 @@ func withClearedFields(sys *model.System) (systems []*model.System) {
 			}
 		}
 	}
-	for _, f := range fields {
-		systems = append(systems, withValues(sys, func(v reflect.Value) reflect.Value {
-			if v.Type() != f.owner || v.IsNil() {
-				return v
-			}
-			return withCleared(v, f.index)
-		}))
-	}
-	return systems
+	return fields
 }
 
 func valuesOf(n model.Node) []any {
@@ -139,11 +132,14 @@ func withValues(sys *model.System, replace func(reflect.Value) reflect.Value) *m
 	return &other
 }
 
-// withCleared returns a pointer to a copy of a struct, with one field zero or, for a map, empty.
-func withCleared(pointer reflect.Value, index int) reflect.Value {
+// cleared returns a pointer to a copy of a struct, with the field zero or, for a map, empty. A value without the field stays as it is.
+func (f field) cleared(pointer reflect.Value) reflect.Value {
+	if pointer.Type() != f.owner || pointer.IsNil() {
+		return pointer
+	}
 	copied := reflect.New(pointer.Type().Elem())
 	copied.Elem().Set(pointer.Elem())
-	field := copied.Elem().Field(index)
+	field := copied.Elem().Field(f.index)
 	field = reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem() // it can be unexported
 	field.SetZero()
 	if field.Kind() == reflect.Map {
