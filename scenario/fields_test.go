@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -74,7 +75,7 @@ type errands struct {
 // shopper orders three things, one after the other. Only the network repeats an order.
 type shopper struct {
 	ignoresRepeats bool
-	last           int             // the order after which it stops
+	last           int             // the order after which it says goodbye
 	receipt        func(n int) int // after so many orders
 }
 
@@ -83,13 +84,16 @@ func (shopper) Fresh(model.ID, []model.ID, int) (errands, []model.Message[int]) 
 }
 
 func (p shopper) Receive(s errands, m model.Message[int]) (errands, []model.Message[int]) {
+	if m.Body < 0 {
+		return s, nil
+	}
 	if s.IsCharged[m.Body] {
 		s.IsOverpaid = !p.ignoresRepeats
 		return s, nil
 	}
 	s.IsCharged[m.Body], s.Done, s.Receipt = true, m.Body, p.receipt(m.Body)
 	if s.Done == p.last {
-		return s, nil
+		return s, model.Send(1, -m.Body)
 	}
 	return s, model.Send(1, m.Body+1)
 }
@@ -119,4 +123,41 @@ func TestAFixMustNotStopEarly(t *testing.T) {
 		pair := Twins{Broken: twin(shopper{false, 3, each}), Fixed: twin(c.fixed)}
 		wantFailure(t, name, checkTwins(t.Context(), t, pair, time.Minute), c.says)
 	}
+}
+
+type quorum struct {
+	Acks int
+	From [4]bool
+}
+
+// collector has three acks on their way, and commits at the second. It sends the commit again for the third, unless it is fixed.
+type collector struct{ isFixed bool }
+
+func (collector) Fresh(model.ID, []model.ID, int) (quorum, []model.Message[int]) {
+	return quorum{}, slices.Concat(model.Send(1, 1), model.Send(1, 2), model.Send(1, 3))
+}
+
+func (c collector) Receive(s quorum, m model.Message[int]) (quorum, []model.Message[int]) {
+	if m.Body == 0 || c.isFixed && (s.Acks >= 2 || s.From[m.Body]) {
+		return s, nil
+	}
+	s.Acks, s.From[m.Body] = s.Acks+1, true
+	if s.Acks < 2 {
+		return s, nil
+	}
+	return s, model.Send(1, 0)
+}
+
+func TestAFixMayIgnoreWhatComesAfterADecision(t *testing.T) {
+	twin := func(c collector) explorer.Twin {
+		hasQuorum := model.EachAgent("two have answered", func(_ model.ID, s quorum) error {
+			if s.Acks >= 2 && len(slices.DeleteFunc(s.From[:], func(has bool) bool { return !has })) < 2 {
+				return errors.New("one is counted twice")
+			}
+			return nil
+		})
+		budgets := map[model.Budget]int{model.Duplicates: 1}
+		return explorer.Twin{System: model.System{Agents: []model.Node{model.Of(c)}, Budgets: budgets, Properties: []model.Property{hasQuorum}}}
+	}
+	wantFailure(t, "the fix", checkTwins(t.Context(), t, Twins{Broken: twin(collector{}), Fixed: twin(collector{true})}, time.Minute), "")
 }

@@ -259,6 +259,9 @@ func pairs() map[string]scenario.Twins {
 	withoutBackoff := all["twins/mesh"]
 	withoutBackoff.Accept = []explorer.Caveat{{Kind: explorer.CaveatLostActivity}}
 	all["twins/mesh"] = withoutBackoff
+	withIdleTimers := all["twins/standby"] // as in holds/standby
+	withIdleTimers.Accept = []explorer.Caveat{{Kind: explorer.CaveatIdleTimer}}
+	all["twins/standby"] = withIdleTimers
 	maps.Copy(all, mended())
 	return all
 }

@@ -56,7 +56,7 @@ func enoughValues(bug *search.Search, calm map[search.Field]progress) func(searc
 	return func(f search.Field) int { return byPath[f.Path] }
 }
 
-// progress is how far a field gets in each of some runs, in the agent in which it has the most values.
+// progress is how far the work takes a field in each of some runs, in the agent in which it has the most values.
 type progress struct {
 	values int      // the least number
 	ends   []string // the last value in each run
@@ -74,7 +74,7 @@ func (c *check) progressIn(broken *model.System) map[search.Field]progress {
 		if !r.hasEnded {
 			return nil
 		}
-		for f, own := range r.longest() { //tidy:unordered each field is changed by itself
+		for f, own := range r.working.longest() { //tidy:unordered each field is changed by itself
 			p := fields[f]
 			fields[f] = progress{min(cmp.Or(p.values, len(own.values)), len(own.values)), append(p.ends, own.last)}
 		}
@@ -108,8 +108,8 @@ func changedInGoodRuns(ctx context.Context, sys model.System, properties []model
 	w, err := newWalker(sys, properties, func(f search.Field) bool { return fields[f] && !changed[f] })
 	for number := 0; err == nil && w.moves < movesOfRuns && len(changed) < len(fields) && ctx.Err() == nil; number++ {
 		var r goodRun
-		r, err = w.run(number%2 == 0)     // beyond the states of its searches, a broken twin can break the rules for handlers
-		for f, own := range r.longest() { //tidy:unordered it fills a set
+		r, err = w.run(number%2 == 0)         // beyond the states of its searches, a broken twin can break the rules for handlers
+		for f, own := range r.all.longest() { //tidy:unordered it fills a set
 			if len(own.values) > 1 {
 				changed[f] = true
 			}

@@ -21,6 +21,7 @@ type walker struct {
 	moves    int
 
 	delivered map[call.Envelope]bool // in this run, since their senders last sent them
+	sent      map[call.Envelope]bool // in this run
 }
 
 func newWalker(sys model.System, properties []model.Property, isWanted func(search.Field) bool) (*walker, error) {
@@ -31,9 +32,17 @@ func newWalker(sys model.System, properties []model.Property, isWanted func(sear
 
 // goodRun is a run without a violation. Its zero value stands for any other.
 type goodRun struct {
-	agents   []map[search.Field]history
+	all fields
+
+	// working has the values at the start, and after the moves that send a message for the first time. Other moves can
+	// be needless, as that which counts a vote after the decision.
+	working fields
+
 	hasEnded bool
 }
+
+// fields has the histories of a run, by agent.
+type fields []map[search.Field]history
 
 // history has the values of a field of one agent.
 type history struct {
@@ -42,10 +51,10 @@ type history struct {
 }
 
 // longest returns, for each field, the history of the first agent that has the most values.
-func (r goodRun) longest() map[search.Field]history {
+func (all fields) longest() map[search.Field]history {
 	longest := map[search.Field]history{}
-	for _, fields := range r.agents {
-		for f, h := range fields { //tidy:unordered each field is changed by itself
+	for _, ofAgent := range all {
+		for f, h := range ofAgent { //tidy:unordered each field is changed by itself
 			if len(h.values) > len(longest[f].values) {
 				longest[f] = h
 			}
@@ -57,12 +66,13 @@ func (r goodRun) longest() map[search.Field]history {
 // run makes a random run. A calm run has no faults, no timeouts while a
 // message can arrive, and no message that a set repeats, because most bugs need one of these.
 func (w *walker) run(isCalm bool) (goodRun, error) {
-	w.delivered = map[call.Envelope]bool{}
+	w.delivered, w.sent = map[call.Envelope]bool{}, map[call.Envelope]bool{}
 	var r goodRun
 	for range w.System().Agents {
-		r.agents = append(r.agents, map[search.Field]history{})
+		r.all, r.working = append(r.all, map[search.Field]history{}), append(r.working, map[search.Field]history{})
 	}
 	var before stepper.State
+	isWorking := true
 	at, err := w.StartAt(w.random.IntN(len(w.System().AllStarts())))
 	for length := 0; err == nil; length++ {
 		w.moves++
@@ -70,7 +80,10 @@ func (w *walker) run(isCalm bool) (goodRun, error) {
 			return goodRun{}, nil
 		}
 		if length <= movesOfLongRun/2 {
-			w.record(r, before, at)
+			w.record(r.all, before, at)
+		}
+		if isWorking {
+			w.record(r.working, before, at)
 		}
 		if length == movesOfLongRun {
 			return w.ifGoalsHold(at, r), nil
@@ -83,7 +96,7 @@ func (w *walker) run(isCalm bool) (goodRun, error) {
 			if failures, err := w.EndFailures(at); failures != nil || err != nil {
 				return goodRun{}, err
 			}
-			w.record(r, stepper.State{}, at)
+			w.record(r.all, stepper.State{}, at)
 			r.hasEnded = true
 			return w.ifGoalsHold(at, r), nil
 		}
@@ -91,7 +104,9 @@ func (w *walker) run(isCalm bool) (goodRun, error) {
 		if move.Move.Kind == model.Deliver && w.System().Network == model.Set {
 			w.delivered[move.Envelope] = true
 		}
+		isWorking = slices.ContainsFunc(move.Sent, func(m call.Envelope) bool { return !w.sent[m] })
 		for _, m := range move.Sent {
+			w.sent[m] = true
 			delete(w.delivered, m)
 		}
 		before, at = at, move.Next
@@ -121,19 +136,19 @@ func (w *walker) movesFor(at stepper.State, isCalm bool) ([]stepper.Choice, erro
 }
 
 // record adds the values of the agents that a move has changed, or of all if the state before it is zero.
-func (w *walker) record(r goodRun, before, after stepper.State) {
+func (w *walker) record(all fields, before, after stepper.State) {
 	for _, id := range w.System().Population() {
 		isSame := !before.IsZero() && before.Local(id) == after.Local(id)
 		if isSame || !call.Runs(after.Local(id)) || !call.GetsCopies(w.System().Node(id)) {
 			continue
 		}
 		for f, value := range search.ValuesOf(w.System(), id, w.Local(after, id).State, w.isWanted) { //tidy:unordered each field is changed by itself
-			h := r.agents[id-1][f]
+			h := all[id-1][f]
 			if !slices.Contains(h.values, value) {
 				h.values = append(h.values, value)
 			}
 			h.last = value
-			r.agents[id-1][f] = h
+			all[id-1][f] = h
 		}
 	}
 }
