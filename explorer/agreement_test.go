@@ -143,6 +143,7 @@ func countsOf(r *explorer.Report, want counts) counts {
 		Activities: want.Activities,
 	}
 	for _, b := range r.Bounds {
+		got.GivesUp = got.GivesUp || b.Name == explorer.BoundBehind
 		if b.Name != "halt" { // no search expands such states
 			got.Cut += int(b.Cut)
 		}

@@ -9,11 +9,15 @@ import (
 // Bound is a limit that ended the search, or left states unexplored.
 type Bound struct {
 	Name  string `json:"name"`  // BoundDepth, or another of these constants
-	Limit any    `json:"limit"` // in moves, states, seconds or bytes; nil for an interruption
+	Limit any    `json:"limit"` // in moves, states, seconds, bytes or connections; nil for an interruption
 	Cut   int64  `json:"cut"`   // number of unexplored states
 
 	// OfMachine reports that a limit of memory is not Options.MaxMemory, but what the machine or container had left.
 	OfMachine bool `json:"of_machine,omitempty"`
+
+	// HasLateEnds reports that a search without an effort, which this bound has ended, would have fewer states with a
+	// model.System.MaxBehind of 0.
+	HasLateEnds bool `json:"late_ends,omitempty"`
 
 	// IsDeadline reports that the context of a BoundInterrupted has ended at a deadline, such as that
 	// of go test.
@@ -25,6 +29,7 @@ const (
 	// These belong to the system. They leave some states unexplored, but end no search.
 	BoundBoundary = "boundary" // System.Boundary is false in these states
 	BoundHalt     = "halt"     // an agent halts while a property of infinite runs is pending, so the rest of this run is unknown
+	BoundBehind   = "behind"   // on tcp, an end has given up a connection, because breaks have no budget, and System.MaxBehind is not set
 
 	// These define what was to be searched.
 	BoundDepth  = search.AtDepth   // Options.Depth
@@ -60,4 +65,6 @@ func (b Bound) IsEarly() bool {
 	return b.Name != "" && !isAskedFor && !b.isOfSystem()
 }
 
-func (b Bound) isOfSystem() bool { return b.Name == BoundBoundary || b.Name == BoundHalt }
+func (b Bound) isOfSystem() bool {
+	return b.Name == BoundBoundary || b.Name == BoundHalt || b.Name == BoundBehind
+}

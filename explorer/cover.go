@@ -74,7 +74,7 @@ func (r *reporter) coverage() *Coverage {
 			c.NeverMet = append(c.NeverMet, p)
 		}
 	}
-	if !r.Reduced {
+	if !r.counts.IsReduced {
 		met := map[Pair]bool{}
 		k.eachMet(func(a int, state, m uint32) { met[Pair{r.names.Agent(a, state), r.Sys.Messages[m].Label}] = true })
 		c.Met = slices.SortedFunc(maps.Keys(met), Pair.compare)

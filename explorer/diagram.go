@@ -24,7 +24,7 @@ const (
 )
 
 func (r *reporter) source() drawing.Source {
-	return drawing.Source{Search: r.Search, Names: r.names, Shown: r.shown}
+	return drawing.Source{Search: r.Search, Names: r.names, Shown: r.shown, Numbers: r.numbers}
 }
 
 // addGraph adds the data about labels, and the graph of labels or states. The labels of representatives are only some of the system's, so a
@@ -146,7 +146,7 @@ func (r *reporter) unhandledPaths(o *drawing.Labels) ([]Unhandled, error) {
 		if !r.Spend(int(min(work, math.MaxInt32))) {
 			break
 		}
-		path := r.Found.PathTo(h.Before, h.Depth)
+		path := r.Sys.Before(r.Found.PathTo(h.Before, h.Depth), h.Fatal)
 		path.Moves = append(path.Moves, h.Fatal)
 		steps, _, err := r.retrace(path)
 		if err != nil {
@@ -193,7 +193,10 @@ func (r *reporter) diagram(report *Report, o *drawing.Labels) *Diagram {
 // labelDiagram returns the diagram of labels, with the path to the violation, if there is one.
 func (r *reporter) labelDiagram(o *drawing.Labels, v *Violation) *Diagram {
 	var names []string
-	for _, st := range r.source().PathStates() {
+	for i, st := range r.source().PathStates() {
+		for i > 0 && len(names) < r.source().NumberOf(i-1) { // a reconnect changes no label
+			names = append(names, names[len(names)-1])
+		}
 		names = append(names, o.NodeOf(st.State).Name)
 	}
 	d := r.sortedLabels(o)

@@ -29,7 +29,7 @@ type watch struct {
 
 func (w watch) show(p search.Progress) {
 	w.checkPace()
-	if w.search.Sys.Model != w.question.System { // a violation in another system means nothing yet
+	if w.search.System() != w.question.System { // a violation in another system means nothing yet
 		p.Violated = ""
 	}
 	isDue := p.Violated != "" || time.Since(w.reported) >= time.Second*9/10

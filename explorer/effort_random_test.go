@@ -173,7 +173,8 @@ func (c *effortClaims) compareSteps(t *testing.T, sys model.System, small int64)
 
 // fits reports whether a system has at most a number of states for the reference explorer, which leaves nothing out.
 func fits(t *testing.T, sys model.System, states int64) bool {
-	return explore(t, sys, explorer.Options{KeepGoing: true, MaxStates: states, NoReduction: true, Workers: 1, CheapLabels: true}).Complete
+	r := explore(t, sys, explorer.Options{KeepGoing: true, MaxStates: states, NoReduction: true, Workers: 1, CheapLabels: true})
+	return r.Complete || len(r.Bounds) == 1 && r.Bounds[0].Name == explorer.BoundBehind
 }
 
 func (c *effortClaims) count(step schedule.Kind, r *explorer.Report) {

@@ -69,7 +69,7 @@ func (r *reporter) spenderOfEndless() *spender {
 	o.Effort, o.Search, o.Depth, o.KeepGoing, o.MaxStates, o.Checkpoint, o.Resume = 1, BFS, nil, false, 0, "", ""
 	o.Aim = cmp.Or(o.Aim, AimAtHolds)
 	o.Progress = func(Progress) { r.ShowProgress() }
-	x, _ := newSpender(r.Ctx, r.Sys.Model, o, effort.Unit) // the search has been prepared with these options
+	x, _ := newSpender(r.Ctx, r.System(), o, effort.Unit) // the search has been prepared with these options
 	x.asked, x.agents = r.Search, r.agents
 	x.started = time.Now().Add(r.Earlier - r.Elapsed())
 	x.question.Space = nil // the report must be about the system itself

@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
@@ -64,14 +65,18 @@ func SpendEffort(ctx context.Context, sys model.System, o Options, work int64) (
 	return spendEffort(sweeps.Scope(ctx), sys, o.withDefaults(), search.Work(work), onlyCopies)
 }
 
-// DeservesLowerLimit spends one effort whose unit is some work, and reports whether SpendEffort would go on with the limit 0.
-func DeservesLowerLimit(ctx context.Context, sys model.System, o Options, work int64) (*Report, bool, error) {
-	x, err := spenderWith(ctx, &sys, o, search.Work(work), nil)
+// FollowViolation reports whether the path to the violation of the first property of a system violates one in another.
+func FollowViolation(ctx context.Context, from, in model.System) (bool, error) {
+	found, err := searched(ctx, &from, Options{})
 	if err != nil {
-		return nil, false, err
+		return false, err
 	}
-	r, err := x.spend(onlyCopies)
-	return r, err == nil && deservesLowerLimit(&sys, o, r, x.remedy), err
+	s, err := prepare(ctx, &in, Options{}.withDefaults())
+	if err != nil {
+		return false, err
+	}
+	err = hunt.Follow(s, hunt.ScriptOf(found.Search, 0), false)
+	return s.Violated() != "", err
 }
 
 func spenderWith(ctx context.Context, sys *model.System, o Options, unit search.Work, only []schedule.Kind) (*spender, error) {

@@ -53,7 +53,7 @@ func madeFor(sys *model.System, o Options) global.Made {
 
 // figures returns Diagram.Figures.
 func (r *reporter) figures(report *Report) []figure.Figure {
-	sys, v := r.Sys.Model, report.Violation
+	sys, v := r.System(), report.Violation
 	showsPath := v != nil && r.opts.Graph != RoleGraph
 	work := int64(rolesWork)
 	if showsPath { // most callers then draw only the path

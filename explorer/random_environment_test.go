@@ -30,7 +30,7 @@ func compareBreadthFirst(t *testing.T, sys model.System) (whole bool) {
 	depth := never
 	o := explorer.Options{KeepGoing: true, Graph: explorer.LabelGraph, MaxStates: 50, Workers: 1}
 	r := explore(t, sys, o)
-	whole = !slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" && b.Name != "halt" })
+	whole = !slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" && b.Name != "halt" && b.Name != "behind" })
 	if !whole {
 		depth = max(1, r.Depth-1) // the levels that are complete
 		o.MaxStates, o.Depth = 0, &depth

@@ -193,7 +193,7 @@ func compareRandomCounts(t *testing.T, r *explorer.Report, want counts, depth in
 	t.Helper()
 	got := countsOf(r, want)
 	if depth != never {
-		got.Deliveries = want.Deliveries // at the bound the engine tries them, but does not make the moves
+		got.Deliveries, got.GivesUp = want.Deliveries, want.GivesUp // at the bound the engine tries them, but does not make the moves
 	}
 	if r.Search == explorer.DFS.String() { // whose paths are not the shortest
 		forgiveLength(&got.ShortestViolation, want.ShortestViolation)
@@ -203,7 +203,7 @@ func compareRandomCounts(t *testing.T, r *explorer.Report, want counts, depth in
 			got.Sometimes[name] = n
 		}
 	}
-	if r.Complete != (want.Cut == 0) {
+	if r.Complete != want.isWhole() {
 		t.Errorf("%s with %d workers: complete is %t with %d states cut", r.Search, r.Workers, r.Complete, want.Cut)
 	}
 	compareCounts(t, got, want)
@@ -225,14 +225,14 @@ func compareVerdicts(t *testing.T, r *explorer.Report, want counts) {
 		switch {
 		case isLiveness(p.Kind):
 			isExcused := strings.Contains(p.WhyUntested, "false at the start") // that needs no search
-			if p.Verdict != explorer.Holds && p.Verdict != explorer.Untested || want.Cut == 0 || isExcused {
+			if p.Verdict != explorer.Holds && p.Verdict != explorer.Untested || want.isWhole() || isExcused {
 				continue
 			}
 			verdict = explorer.Incomplete
 		case violated:
 			verdict = explorer.Violated
 		case reached:
-		case want.Cut > 0:
+		case !want.isWhole():
 			verdict = explorer.Incomplete
 		case p.Kind == model.KindSometimes.String():
 			verdict = explorer.NotReached
@@ -374,7 +374,7 @@ func compareUpToViolation(t *testing.T, sys model.System, depth int) {
 	r := explore(t, sys, explorer.Options{Workers: 2, Graph: explorer.LabelGraph})
 	got := countsOf(r, want)
 	got.Deliveries, got.Terminal, got.Cut, got.Tested = want.Deliveries, want.Terminal, want.Cut, want.Tested // of states that were not expanded
-	got.Violations = want.Violations
+	got.Violations, got.GivesUp = want.Violations, want.GivesUp
 	compareCounts(t, got, want)
 }
 

@@ -217,8 +217,10 @@ func (w *world) breakPair(s *model.System, a, b model.ID, by cause) {
 			w.abandon(e, count, listens)
 		case count > mostBehind(s) && listens:
 			w.abandon(e, 2, true)
+			w.hasGivenUp = s.MaxBehind == nil
 		case count > mostBehind(s):
 			w.abandon(e, 1, false)
+			w.hasGivenUp = s.MaxBehind == nil
 		}
 	}
 }

@@ -15,6 +15,8 @@ type counts struct {
 
 	Cut int // states at a bound on depth that have moves, and states beyond the boundary
 
+	GivesUp bool // see world.hasGivenUp
+
 	LabelNodes, LabelEdges, LabelWipeEdges int
 
 	ShortestHalt, ShortestViolation int             // moves; never if there is none
@@ -29,6 +31,9 @@ type counts struct {
 	Effects                         effects
 	Activities                      activities
 }
+
+// isWhole reports whether no run of the system is missing.
+func (c counts) isWhole() bool { return c.Cut == 0 && !c.GivesUp }
 
 // effects say whether a message was delivered, whether one changed anything, and
 // whether an own action did.
@@ -166,6 +171,7 @@ func (r *tally) visit(w world) []moved {
 	}
 	for _, m := range moves {
 		r.see(w, m)
+		r.GivesUp = r.GivesUp || m.next.hasGivenUp
 	}
 	if w.ends(r.s, moves) {
 		r.ask(r.s, w, w, func(p model.Property) bool { return p.Kind == model.KindAtEnd })

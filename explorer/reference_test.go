@@ -25,6 +25,8 @@ type world struct {
 	deadlines map[[2]int]int    // by agent and running countdown: the ticks until its nominal end, negative after that
 	broken    map[pairEnd][]int // for each broken connection that an end has not left, how many messages it has for that end
 
+	hasGivenUp bool // the move to it has made an end give up a connection, by a limit that the user has not set
+
 	known *string // its key, once that is computed
 }
 
@@ -166,7 +168,7 @@ func (w world) outcomes(s *model.System, kind model.MoveKind, id model.ID, about
 			continue
 		}
 		survive := slices.DeleteFunc(slices.Clone(rest), func(n model.Message[any]) bool { return lost(o.Move, n) })
-		next := world{slices.Clone(w.agents), survive, left, w.memory, w.moves + 1, w.cuts, w.deadlines, w.broken, new("")}
+		next := world{slices.Clone(w.agents), survive, left, w.memory, w.moves + 1, w.cuts, w.deadlines, w.broken, false, new("")}
 		next.agents[id-1] = o.Next
 		next.reconnect(s, o.Move)
 		sent := slices.DeleteFunc(slices.Clone(o.Sent), func(m model.Message[any]) bool { return !next.canSend(s, pairEnd{id, m.To}) })

@@ -175,7 +175,7 @@ func (uninterrupted) Writes(_, _ files) []files { return nil }
 func TestAnOlderCheckpointGetsTheFaultsInARow(t *testing.T) {
 	stays := model.EachAgent("the data stays", func(_ model.ID, s files) error { return errorIf(s == files{}) })
 	sys := model.System{Agents: []model.Node{model.Of(uninterrupted{})}, Restart: []model.ID{1}, Properties: []model.Property{stays}}
-	older := bytes.Replace(checkpointOf(t, sys, explorer.Options{Depth: new(1)}), []byte(`"revision":4`), []byte(`"revision":3`), 1)
+	older := bytes.Replace(checkpointOf(t, sys, explorer.Options{Depth: new(1)}), []byte(`"revision":5`), []byte(`"revision":3`), 1)
 	file := filepath.Join(t.TempDir(), "search")
 	if err := os.WriteFile(file, seal(older), 0o666); err != nil {
 		t.Fatal(err)

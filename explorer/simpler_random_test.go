@@ -43,7 +43,11 @@ func (c *simplerClaims) count(kinds ...string) {
 }
 
 // spy says what the properties of a system read, besides the states of the agents and of the observer.
-type spy struct{ readsCrashes, readsCuts, readsSteps bool }
+type spy struct {
+	readsCrashes, readsCuts, readsSteps bool
+
+	forbids string // what violates them, or ""
+}
 
 // in returns a system whose properties record what they read.
 func (s spy) in(sys model.System) (_ model.System, seen set) {
@@ -60,20 +64,19 @@ func (s spy) in(sys model.System) (_ model.System, seen set) {
 		}
 		return text
 	}
+	see := func(text string) error {
+		seen.add(text)
+		return errorIf(text == s.forbids)
+	}
 	sys.Properties = []model.Property{
-		model.Always("states", func(v model.View) error {
-			seen.add(describe(v))
-			return nil
-		}),
+		model.Always("states", func(v model.View) error { return see(describe(v)) }),
 		model.EachChange("changes", func(id model.ID, before, after mood) error {
-			seen.add(fmt.Sprint(id, canonical.Format(before), canonical.Format(after)))
-			return nil
+			return see(fmt.Sprint(id, canonical.Format(before), canonical.Format(after)))
 		}),
 	}
 	if s.readsSteps {
 		sys.Properties[1] = model.EveryStep("steps", func(before, after model.View) error {
-			seen.add(describe(before) + " → " + describe(after))
-			return nil
+			return see(describe(before) + " → " + describe(after))
 		})
 	}
 	return sys, seen
@@ -125,7 +128,7 @@ func (c *simplerClaims) compareSystem(t *testing.T, seed uint64, sys model.Syste
 		}
 	}
 	sys.SlowRestarts = sys.SlowRestarts || random.IntN(2) == 0 // so that the network stays; no spy raises a false alarm on a set
-	s := spy{random.IntN(5) == 0, random.IntN(5) == 0, random.IntN(5) == 0}
+	s := spy{readsCrashes: random.IntN(5) == 0, readsCuts: random.IntN(5) == 0, readsSteps: random.IntN(5) == 0}
 	sys, _ = s.in(sys)
 	if !fits(t, sys, small) {
 		return false
@@ -153,6 +156,14 @@ func (c *simplerClaims) compareSystem(t *testing.T, seed uint64, sys model.Syste
 		if fits(t, drifting, 4*small) {
 			systems["more drift"] = drifting
 			c.count("without clocks")
+		}
+	}
+	if _, isBinding := sys.Behind(); isBinding && (sys.MaxBehind == nil || proof.IsWithoutLimit) {
+		later := sys
+		later.MaxBehind = new(4)
+		if fits(t, later, 8*small) {
+			systems["a higher limit"] = later
+			c.count("a higher limit")
 		}
 	}
 	for _, kind := range proof.Unlimited {

@@ -64,3 +64,19 @@ func TestDialogQuotesNames(t *testing.T) {
 	b.script(`document.getElementById("choose").click(); document.querySelector('[name="--wipe"]').value = "1"; document.getElementById("begin").click()`)
 	b.until(`document.getElementById("flags").textContent === "--wipe 1" && document.getElementById("algo").textContent === "it's mine"`)
 }
+
+// After the wipe of agent 1, its first message is on the broken connection, and its second on the next.
+func TestLateEnds(t *testing.T) {
+	b := newBrowser(t)
+	b.do(chromedp.Navigate(serveList(t, own(model.Of(counter{}), model.Of(counter{})), "--algo", "own", "--network", "tcp", "--wipe", "1")))
+	click := func(text string) {
+		button := `[...document.querySelectorAll("#moves button")].find(b => b.textContent.includes("` + text + `"))`
+		b.until(button + " !== undefined")
+		b.script(button + ".click()")
+	}
+	click("wiped")
+	b.until(`document.querySelector('article[aria-label="agent 2"] .late')?.textContent === "has not noticed 1 break of its connection to agent 1"`)
+	b.until(`[...document.querySelectorAll("#network .late")].map(e => e.textContent).join("") === " (on a broken connection) (waits until agent 2 notices the break)"`)
+	click("connect")
+	b.until(`document.querySelector(".late") === null && document.querySelectorAll("#network li").length === 1`)
+}

@@ -38,9 +38,6 @@ func mustProveFix(t *testing.T, pair scenario.Twins) {
 	if extentOf(r) == provedSmaller {
 		remark += "; proved with " + settingText(r.Proof.Lowered)
 	}
-	if r.Proof != nil && r.Fixed.Setting.MaxBehind != nil {
-		remark += "; " + atOnce
-	}
 	printColumns(string(extentOf(r)), work, memory, remark)
 	if err := judgeTwins(pair, r); err != nil {
 		t.Error(err)

@@ -207,7 +207,10 @@ func exploredText(r *explorer.Report) string {
 		text += ", by the strategy " + strconv.Quote(r.Effort.FoundBy)
 	}
 	text += symmetryText(r.Symmetry)
-	if r.Reduced {
+	switch {
+	case r.Reduced && r.Network == model.TCP.String():
+		text += ", without states that lead to nothing new"
+	case r.Reduced:
 		text += ", without messages that can no longer change anything"
 	}
 	return text + ", to a depth of " + plural(r.Depth, "move")

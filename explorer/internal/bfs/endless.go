@@ -54,8 +54,9 @@ func (s *states) FindPile() *search.Pile {
 }
 
 // canPile reports whether a loop would mean anything: the network counts copies, and nothing is known to limit them.
+// The steps of a search with leaves on demand are not all moves of a loop.
 func (s *states) canPile() bool {
-	return s.Sys.Model.Network != model.Set && s.MaxDepth == nil && !s.Checker.BoundaryReadsNetwork
+	return !s.Sys.Connections.IsOnDemand() && s.Sys.Model.Network != model.Set && s.MaxDepth == nil && !s.Checker.BoundaryReadsNetwork
 }
 
 // surplus returns the number of messages in flight that are a further copy on a bag, or wait behind another in a queue.

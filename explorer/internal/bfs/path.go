@@ -20,8 +20,11 @@ import (
 
 // PathTo implements search.Found.
 func (s *states) PathTo(to global.State, depth int) global.Path {
-	moves := make([]global.Move, depth)
+	moves, targets := make([]global.Move, depth), make([]global.State, depth)
 	for d := depth - 1; d >= 0; d-- {
+		if s.Sys.Connections.IsOnDemand() {
+			targets[d] = to
+		}
 		to, moves[d] = s.before(to, d)
 		s.ShowProgress()
 	}
@@ -31,13 +34,28 @@ func (s *states) PathTo(to global.State, depth int) global.Path {
 			break
 		}
 	}
+	if s.Sys.Connections.IsOnDemand() {
+		moves = s.withLeaves(to, moves, targets)
+	}
 	return global.Path{Start: to, Moves: moves}
+}
+
+// withLeaves returns the moves of a real path, given the last move of each step and the state that the search has stored for it.
+func (s *states) withLeaves(at global.State, last []global.Move, targets []global.State) (all []global.Move) {
+	for i, m := range last {
+		moves, ok := s.Sys.WithLeaves(at, m, func(next global.State) bool { return s.reduction.equalExceptDead(next, targets[i]) })
+		if !ok {
+			panic(Gap("a step has no leaves"))
+		}
+		all, at = append(all, moves...), s.Sys.End(global.Path{Start: at, Moves: moves})
+	}
+	return all
 }
 
 // predecessor is a state with a move that leads to a given state.
 type predecessor struct {
 	State global.State
-	Move  int // an index in System.Moves
+	Move  int // an index in System.Steps
 	Found bool
 }
 
@@ -56,19 +74,18 @@ func (s *states) before(to global.State, level int) (global.State, global.Move) 
 // findBefore is before for a state that the layout can pack. It reports whether there is a predecessor.
 func (s *states) findBefore(to global.State, level int) (best global.State, move global.Move, found bool) {
 	var own predecessor
+	var buffer []global.Step
 	for f := range s.near(to, s.Levels.Level(level)) {
 		if s.Checker.Beyond(&f) {
 			continue
 		}
-		moves, err := s.Sys.Moves(f)
-		if err != nil {
-			continue // it was never expanded, because the search ended there
-		}
-		for i, m := range moves {
+		buffer, _ = s.Sys.Steps(buffer, f) // after an error, it was never expanded, because the search ended there
+		for i, step := range buffer {
+			m := step.Move
 			if m.Next != to.Agents[m.Agent] {
 				continue
 			}
-			if s.reduction.equalExceptDead(s.Sys.After(f, m), to) && (!own.Found || s.prefers(f, m, own.State, move)) {
+			if s.reduction.equalExceptDead(s.Sys.AfterStep(step), to) && (!own.Found || s.prefers(f, m, own.State, move)) {
 				own, move = predecessor{f.Clone(), i, true}, m
 			}
 		}
@@ -77,8 +94,8 @@ func (s *states) findBefore(to global.State, level int) (best global.State, move
 		if !p.Found {
 			continue
 		}
-		moves, _ := s.Sys.Moves(p.State) // was called before, without an error
-		if m := moves[p.Move]; !found || s.prefers(p.State, m, best, move) {
+		buffer, _ = s.Sys.Steps(buffer, p.State) // was called before, without an error
+		if m := buffer[p.Move].Move; !found || s.prefers(p.State, m, best, move) {
 			best, move, found = p.State, m, true
 		}
 	}
@@ -129,7 +146,15 @@ func (s *states) prefers(f global.State, m global.Move, other global.State, than
 	return order < 0
 }
 
-// MoveBetween implements search.Found.
-func (s *states) MoveBetween(from, to global.State) global.Move {
-	return s.Sys.MoveWhere(from, func(m global.Move) bool { return s.reduction.equalExceptDead(s.Sys.After(from, m), to) })
+// Extend implements search.Found.
+func (s *states) Extend(path global.Path, from, to global.State) global.Path {
+	fits := func(next global.State) bool { return s.reduction.equalExceptDead(next, to) }
+	steps, _ := s.Sys.Steps(nil, from) // the search has made this call without an error
+	steps = slices.DeleteFunc(steps, func(step global.Step) bool { return !fits(s.Sys.AfterStep(step)) })
+	moves := []global.Move{slices.MaxFunc(steps, func(a, b global.Step) int { return s.Sys.CompareMoves(a.Move, b.Move) }).Move}
+	if s.Sys.Connections.IsOnDemand() {
+		moves = s.withLeaves(s.Sys.End(path), moves, []global.State{to})
+	}
+	path.Moves = append(path.Moves, moves...)
+	return path
 }

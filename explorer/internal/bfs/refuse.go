@@ -16,10 +16,10 @@ import (
 
 // refuse returns an error if a checkpoint belongs to a different search.
 func refuse(s *search.Search, h *Header) error {
-	if s.Sys.Model.MaxBehind != nil {
-		h.Setting.MaxBehind = h.MaxBehind()
+	if s.System().MaxBehind != nil {
+		h.Setting.MaxBehind = h.MaxBehind(*s.System())
 	}
-	written, given := flagsOf(h.Setting, h.KeepGoing, h.Symmetry != nil), flagsOf(trace.SettingOf(s.Sys.Model), s.KeepGoing, s.Symmetry != nil)
+	written, given := flagsOf(h.Setting, h.KeepGoing, h.Symmetry != nil), flagsOf(trace.SettingOf(s.System()), s.KeepGoing, s.Symmetry != nil)
 	if err := compareFlags(written, given); err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ type found struct {
 // mustRepeat reports whether a complete search must start again, because a removed message was not
 // dead, or because a property has read the network.
 func (b *base) mustRepeat() (bool, error) {
-	if !b.reduction.Active || b.isUnconfirmed() {
+	if !b.reduction.isOn() || b.isUnconfirmed() {
 		return false, nil
 	}
 	err := b.reduction.update()
@@ -28,7 +28,7 @@ func (b *base) mustRepeat() (bool, error) {
 // isUnconfirmed reports whether a limit has ended a reduced search, so that it cannot start again if
 // it has to. Then it is not complete, even if all its states are expanded.
 func (b *base) isUnconfirmed() bool {
-	return b.reduction.Active && b.Cut.IsMidway()
+	return b.reduction.isOn() && b.Cut.IsMidway()
 }
 
 // startOver restarts the search, with all known local transitions. Results remain valid, and are
@@ -48,10 +48,15 @@ func (b *base) startOver(old *space) (*space, error) {
 				r.keep(i, len(b.Checker.Properties), found{p.Nearest, p.Depth, b.Paths[i]})
 			}
 		}
-		if err := r.Do(reduce.Event{Operation: reduce.Activate}); err != nil {
-			return old, err
+		if r.Scope != reduce.Nothing {
+			if err := r.Do(reduce.Event{Operation: reduce.Activate}); err != nil {
+				return old, err
+			}
 		}
 		b.Reduced = true
+	}
+	if b.Sys.Connections != nil {
+		b.Sys.Connections.OnDemand = r.canPostpone
 	}
 	before := slices.Clone(b.Checker.Properties)
 	made := b.Transitions
@@ -61,7 +66,7 @@ func (b *base) startOver(old *space) (*space, error) {
 		b.Transitions, b.Discarded = made, made
 	}
 	for i, p := range before { // a property that has read the complete network must not read a reduced one
-		if r.Active && p.ReadsNetwork {
+		if r.isOn() && p.ReadsNetwork {
 			p.Tested = 0 // the states are counted again
 			b.Checker.Properties[i], b.Paths[i] = p, r.kept[i].Path
 		}

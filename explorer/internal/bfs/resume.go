@@ -31,6 +31,9 @@ func CannotResume(name string, err error) error {
 // written it, and its states cannot be used. The search must start again, with a new table.
 var ErrOutdated = errors.New("an earlier version of caulk has written it")
 
+// ErrReduced means that a checkpoint is of a reduced search, and the options forbid that.
+var ErrReduced = errors.New("it was written by a reduced search: do not add --reduce none or --cover")
+
 var errChanged = errors.New("the algorithm has changed since it was written")
 
 // Gap is the value of the panic if the states of a search are not those that its moves lead to. In a
@@ -121,6 +124,9 @@ func (e *interruptedError) Unwrap() error { return e.err }
 func (b *base) load(h *Header, r *checkpoint.Reader) (*space, error) {
 	b.reduction = newReduction(b.Search, h.Schedule == nil) // it continues as it has begun
 	b.reduction.schedule, b.HasEndlessPile = h.Schedule, h.Endless
+	if err := b.loadConnections(h); err != nil {
+		return nil, err
+	}
 	if h.Cover {
 		b.reduction.Keep = b.Uncovered
 	} else if b.Cover && len(h.Reduction) > 0 { // the coverage can need the messages that were found dead
@@ -139,10 +145,10 @@ func (b *base) load(h *Header, r *checkpoint.Reader) (*space, error) {
 		return nil, fmt.Errorf("its %d states need about %d MB, which is more than the memory limit allows: raise the limit", h.States, need/1e6+1)
 	}
 	b.Copies, b.InFlight, b.Paths = h.Copies, h.InFlight, h.Paths
-	if b.Reduced = b.reduction.Active; b.reduction.due > 0 {
+	if b.Reduced = b.reduction.isOn(); b.reduction.due > 0 {
 		b.reduction.due, b.reduction.kept = h.ReduceAt, h.Kept
 	} else if b.Reduced {
-		return nil, errors.New("it was written by a search that removes dead messages: do not add --reduce none or --cover")
+		return nil, ErrReduced
 	}
 	s, err := b.newSpace(b.reduction.removes())
 	if err == search.ErrCut {
@@ -153,6 +159,24 @@ func (b *base) load(h *Header, r *checkpoint.Reader) (*space, error) {
 	}
 	b.loadStates(r, s)
 	return s, r.Err
+}
+
+// loadConnections restores what a search has known and decided about its connections.
+func (b *base) loadConnections(h *Header) error {
+	r, c := b.reduction, b.Sys.Connections
+	if h.IsOnDemand && !c.CanBeOnDemand() || h.GaveUp && c == nil {
+		return checkpoint.ErrInvalid
+	}
+	// An older search would lose all its states when it began to postpone leaves.
+	r.canPostpone = h.IsOnDemand || r.canPostpone && h.Revision >= 5
+	if h.IsOnDemand {
+		r.due = b.ReduceFrom // a depth is no obstacle any more
+	}
+	if c != nil {
+		c.OnDemand = h.IsOnDemand
+		c.GaveUp.Store(h.GaveUp)
+	}
+	return nil
 }
 
 // repeat repeats the calls in the log, with the operations of the reduction between them.

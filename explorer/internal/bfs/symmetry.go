@@ -45,9 +45,9 @@ func imagesBefore(s *states, to global.State, ranges []stateset.Range) iter.Seq[
 			if s.Checker.Beyond(&f) {
 				continue
 			}
-			moves, _ := s.Sys.Moves(f) // after an error, it was never expanded
-			for _, m := range moves {
-				next := s.Sys.After(f, m)
+			steps, _ := s.Sys.Steps(nil, f) // after an error, it was never expanded
+			for _, step := range steps {
+				next := s.Sys.AfterStep(step)
 				if image, found := p.Match(&f, &next, &to, !s.reduction.Active, fits); found && !yield(image) {
 					return
 				}

@@ -15,6 +15,17 @@ type Source struct {
 	*search.Search
 	Names *global.Labels
 	Shown *global.Path // the path to the reported violation, or nil
+
+	// Numbers has the number of each move of Shown in the report, which can have reconnects between them. If it is nil, there are none.
+	Numbers []int
+}
+
+// NumberOf returns the number in the report of the move of Shown with an index.
+func (s Source) NumberOf(index int) int {
+	if s.Numbers == nil {
+		return index + 1
+	}
+	return s.Numbers[index]
 }
 
 // Visited is a set of states for a diagram.

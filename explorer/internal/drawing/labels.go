@@ -124,7 +124,7 @@ func (l *Labels) state(f *global.State, depth int, bad bool) {
 	if bad || sys.Halted(*f) || l.s.IsBeyond(f) {
 		return
 	}
-	moves, err := sys.MovesInto(l.moves, *f)
+	moves, err := sys.MovesOfSteps(l.moves, *f)
 	if err != nil {
 		return // the search ended before it
 	}

@@ -29,7 +29,7 @@ func (s Source) addFoundMoves() {
 		if isInconsistent || s.IsBeyond(f) {
 			return
 		}
-		moves, _ = s.Sys.MovesInto(moves, *f) // after an error, the search has made no move either
+		moves, _ = s.Sys.MovesOfSteps(moves, *f) // after an error, the search has made no move either
 		s.SpendOnMoves(f, len(moves))
 		for _, m := range moves {
 			s.Made.Add(f, m)
@@ -82,7 +82,7 @@ func (s Source) knownAgents() []figure.Agent {
 			for i := range len(path) - 1 {
 				m := s.Shown.Moves[i]
 				isOwn := m.Agent == a && m.Kind.Handler() != ""
-				if isOwn && !yield(transitionOf(int(path[i].Agents[a]), m, kinds, i+1)) {
+				if isOwn && !yield(transitionOf(int(path[i].Agents[a]), m, kinds, s.NumberOf(i))) {
 					return
 				}
 			}

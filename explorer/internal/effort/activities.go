@@ -112,7 +112,7 @@ func storedPathTo(s *search.Search, isMet func(global.Move) bool) (path global.P
 			s.Abandon()
 			return
 		}
-		moves, _ = s.Sys.AllMoves(moves, *f) // an error means that the search ended before this state
+		moves, _ = s.Sys.MovesOfSteps(moves, *f) // an error means that the search ended before this state
 		s.SpendOnMoves(f, len(moves))
 		i := slices.IndexFunc(moves, isMet)
 		if i < 0 {
@@ -125,7 +125,7 @@ func storedPathTo(s *search.Search, isMet func(global.Move) bool) (path global.P
 	}
 	s.Pass(0, func() { s.Found.Expanded(visit) })
 	if isFound {
-		path = s.Found.PathTo(before, level)
+		path = s.Sys.Before(s.Found.PathTo(before, level), last)
 		path.Moves = append(path.Moves, last)
 	}
 	return path, isFound

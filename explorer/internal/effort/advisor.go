@@ -8,7 +8,6 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
-	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -71,6 +70,9 @@ func (a advisor) steps(f *smaller.Forecaster) []smaller.Rung {
 			steps[i] = smaller.Rung{Setting: a.space.WithoutFaults(a.space.WithFeatures(step.Setting)), Lacks: step.Lacks + 1}
 		}
 	}
+	for i := range steps {
+		steps[i].Setting = a.space.Plain(steps[i].Setting)
+	}
 	steps = slices.DeleteFunc(steps, func(step smaller.Rung) bool {
 		_, err := a.space.System(step.Setting)
 		return err != nil || !a.tellsMore(step.Setting)
@@ -103,16 +105,6 @@ func (a advisor) addStep(r *Remedy) {
 		}
 		return
 	}
-}
-
-// isHopeless returns Remedy.IsHopeless. An upgrade breaks connections too, and no smaller setting lacks it.
-func (a advisor) isHopeless() bool {
-	setting := a.space.WithoutFaults(smaller.Whole())
-	sys, err := a.space.System(setting)
-	if err != nil || call.HasLateEnds(&sys) {
-		return false
-	}
-	return a.lead.ladder.Forecaster().Of(setting).Work > float64(a.effort.Work)
 }
 
 // memoryOf returns that of the whole process in a proof: the program, the winning search, and the

@@ -35,8 +35,12 @@ const (
 	inProgress
 	tooLarge // a limit has ended it
 	finished // it has ended by itself, or has nothing more to show
+	behind   // it proves nothing, because the default limit has made an end give up a connection
 	void     // it shows nothing, because user code has asked about a fault that it lacks
 )
+
+// canProve reports whether a complete search that has got so far is a proof.
+func (p progress) canProve() bool { return p != behind && p != void }
 
 // violation says what is known about a property that an over-approximation violates.
 type violation int

@@ -24,8 +24,6 @@ type Remedy struct {
 
 	Forecast *Forecast // nil if none is within reach
 
-	IsHopeless bool // the system itself is forecast to need more than the effort even if no connection can break
-
 	// See explorer.Remedy.
 	Lower             string
 	HasNothingToLower bool
@@ -76,7 +74,6 @@ func (e *Effort) findRemedy() *Remedy {
 	case a.lead != nil:
 		a.addStep(&r)
 		a.addLower(&r)
-		r.IsHopeless = a.isHopeless()
 	}
 	return &r
 }
@@ -105,7 +102,7 @@ func (e *Effort) pump(setting smaller.Setting) Remedy {
 func (e *Effort) withLimits(r Remedy, space *smaller.Space) Remedy {
 	limits := smaller.Setting{}
 	for _, axis := range space.Axes() {
-		if axis.Top == math.MaxInt {
+		if axis.Top == math.MaxInt && space.Check(smaller.Setting{axis.Name: axis.Least + 1}) == nil {
 			limits[axis.Name] = axis.Least + 1
 		}
 	}

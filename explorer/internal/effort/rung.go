@@ -114,7 +114,9 @@ func (c *climber) conclude(r *rung) error {
 		if err := e.Enlarge(c.turn, a.Shown, r.Setting, path); err != nil {
 			return err
 		}
-		if !IsStarved(a.Shown, r.Setting, name) {
+		// With the limit 0, a break takes messages away that the system keeps until their receiver has noticed it.
+		seesEarlyLoss := r.Setting.LowersBehind() && a.Findings.Properties[name].ReadsNetwork
+		if !IsStarved(a.Shown, r.Setting, name) && !seesEarlyLoss {
 			r.addViolated(name)
 		}
 		r.properties, r.Work = Without(r.properties, name), 0

@@ -98,7 +98,7 @@ func (h *hunter) follow(p *position, script Script) error {
 		for ; next < 0 && len(cues) > 0; cues = cues[1:] {
 			next = slices.IndexFunc(all, func(m global.Move) bool { return cues[0].names(h.Sys, m) })
 			if script.lacksEnds {
-				if first := h.reconnectBefore(all, next, cues); first >= 0 {
+				if first := h.reconnectBefore(all, next, cues, script.isAtOnce); first >= 0 {
 					next = first
 					break // the cue stays for the next state
 				}
@@ -125,9 +125,12 @@ func (h *hunter) follow(p *position, script Script) error {
 
 // reconnectBefore returns the index of a reconnect that the first of some cues needs, or -1: its agent
 // would wait for a message, or send one, on a broken connection. named is the index of the cue's own
-// move, or -1. An agent stays on a connection whose next message a cue delivers.
-func (h *hunter) reconnectBefore(all []global.Move, named int, cues []cue) int {
+// move, or -1. An agent stays on a connection whose next message a cue delivers, unless the cues are of the limit 0.
+func (h *hunter) reconnectBefore(all []global.Move, named int, cues []cue, isAtOnce bool) int {
 	return slices.IndexFunc(all, func(m global.Move) bool {
+		if isAtOnce { // the messages of a broken connection can keep the timer of any agent waiting
+			return m.Kind == model.Reconnect && (m.Agent == cues[0].agent || h.Sys.Model.TimersLast)
+		}
 		if m.Kind != model.Reconnect || m.Agent != cues[0].agent || h.Sys.Connections.SignalOf(uint32(m.Message)) != connection.Leave {
 			return false
 		}

@@ -20,6 +20,7 @@ type Script struct {
 	lasso    *property.Lasso // nil for a finite path
 
 	lacksEnds   bool // its search had no late ends, so Follow must add the reconnects
+	isAtOnce    bool // that was on tcp, so each end leaves all its broken connections at once
 	clearsWay   bool // see ClearingWay
 	endsOnCycle bool // see EndingOnCycle
 }
@@ -34,7 +35,7 @@ func (s Script) EndingOnCycle(property string) Script {
 // ClearingWay returns a script for which Follow first delivers the messages that keep a move from
 // happening. A path on a set leaves out those that it does not need.
 func (s Script) ClearingWay() Script {
-	s.clearsWay, s.lacksEnds = true, true
+	s.clearsWay, s.lacksEnds, s.isAtOnce = true, true, false
 	return s
 }
 
@@ -113,6 +114,7 @@ func ScriptOfPanic(s *search.Search) Script {
 func ScriptOfPath(s *search.Search, path global.Path) Script {
 	script := Script{start: max(0, slices.IndexFunc(global.Distinct(s.Starts), path.Start.Equal))}
 	script.roles, script.lacksEnds = rolesOf(s.Sys.Model), !call.HasLateEnds(s.Sys.Model)
+	script.isAtOnce = script.lacksEnds && s.Sys.Model.Network == model.TCP
 	for _, m := range path.Moves {
 		c := cueOf(s.Sys, m)
 		c.like, c.label = likenessOf(s.Sys, m), s.Sys.ModelMove(m).Label()

@@ -250,7 +250,7 @@ func (t *Table) state(agent int, o *call.Outcome, hash uint32) (uint32, error) {
 	if n == cap(a.States) {
 		a.States = append(make([]State, 0, 2*n+4), a.States...) // append alone would copy large tables four times as much
 	}
-	a.States = append(a.States, State{Bytes: bytes, Size: uint32(size), Named: traits.Named, Halted: traits.Halted, Crashed: traits.Crashed, value: o.Value})
+	a.States = append(a.States, State{Bytes: bytes, Size: uint32(size), Named: traits.Named, Halted: traits.Halted, Crashed: traits.Crashed, isAway: !call.Runs(bytes), value: o.Value})
 	if traits.Label != "" {
 		a.labels = append(a.labels, make([]string, n-len(a.labels))...)
 		a.labels = append(a.labels, traits.Label)
@@ -281,6 +281,9 @@ func (t *Table) learn(e call.Envelope) (uint32, error) {
 	label, err := t.Caller.MessageLabel(e)
 	if err != nil {
 		return 0, err
+	}
+	if t.Talks != nil && !t.Caller.IsSignal(e.Body) {
+		t.Talks.add(e.From, e.To)
 	}
 	n := uint32(len(t.Messages))
 	to := &t.Agents[e.To-1]

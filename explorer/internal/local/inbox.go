@@ -12,6 +12,8 @@ type Inboxes struct {
 	// IsReadOnly keeps it from adding contents to the table.
 	IsReadOnly bool
 
+	GivesUp bool // in the last Apply, the limit has made an end give up a connection
+
 	c         *Connections
 	end       *End // that the methods of tcp.Inbox change
 	isUnknown bool
@@ -21,16 +23,29 @@ type Inboxes struct {
 // The cuts and the local states must be those after the move. It returns false if the table is read
 // only, and lacks a content.
 func (in *Inboxes) Apply(c *Connections, m Move) (ok bool) {
-	in.c, in.isUnknown = c, false
+	in.c, in.isUnknown, in.GivesUp = c, false, false
 	move := c.MoveOf(m)
+	if move.Cut == nil && !m.ReplacesProcess() { // only one connection can change
+		in.change(move, c.EndOf(int(move.To-1), int(move.From-1)))
+		in.change(move, c.EndOf(int(move.From-1), int(move.To-1)))
+		return !in.isUnknown
+	}
 	for i := range c.Ends {
-		in.end = &c.Ends[i]
-		agent, peer := in.end.IDs()
-		if change := tcp.ChangeOf(move, agent, peer); change != (tcp.Change{}) {
-			c.Rules.Apply(change, c.sidesOf(in.end, &in.Wires), in)
-		}
+		in.change(move, &c.Ends[i])
 	}
 	return !in.isUnknown
+}
+
+// change applies a move to an end, which can be nil.
+func (in *Inboxes) change(move tcp.Move, e *End) {
+	if e == nil {
+		return
+	}
+	in.end = e
+	agent, peer := e.IDs()
+	if change := tcp.ChangeOf(move, agent, peer); change != (tcp.Change{}) && in.c.Rules.Apply(change, in.c.sidesOf(e, &in.Wires), in) {
+		in.GivesUp = true
+	}
 }
 
 func (in *Inboxes) content() *Content {
@@ -73,15 +88,24 @@ func (in *Inboxes) Leave() {
 		in.Slots[in.end.Slot] = 0
 		return
 	}
-	in.Drain()
-	in.Contents[in.end.in] = in.content().Rest
+	in.Contents[in.end.in] = in.c.AfterLeave(in.end, in.Contents[in.end.in])
 }
 
 // Drain implements tcp.Inbox.
-func (in *Inboxes) Drain() {
-	for c := in.content(); c.Len > 0 && !in.c.table.IsSignal(c.First); c = in.content() {
-		in.Contents[in.end.in] = c.behind
+func (in *Inboxes) Drain() { in.Contents[in.end.in] = in.c.drained(in.end, in.Contents[in.end.in]) }
+
+// drained returns the content of an end's queue without the messages before its first mark.
+func (c *Connections) drained(e *End, content uint32) uint32 {
+	contents := c.table.Queues[e.in].Contents
+	for content != 0 && !c.table.IsSignal(contents[content].First) {
+		content = contents[content].behind
 	}
+	return content
+}
+
+// AfterLeave returns the content of an end's queue after the end has left its oldest connection.
+func (c *Connections) AfterLeave(e *End, content uint32) uint32 {
+	return c.table.Queues[e.in].Contents[c.drained(e, content)].Rest
 }
 
 // Sever implements tcp.Inbox.

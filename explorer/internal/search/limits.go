@@ -94,7 +94,11 @@ func (l *limits) sinceNoticed() time.Duration {
 }
 
 // CheckLimits checks the limits, and reports the progress. It returns ErrCut if the search must end.
+// It can also return ErrNoForest.
 func (s *Search) CheckLimits(depth int, frontier int64) error {
+	if s.forest != nil && !s.isForestSoFar() {
+		return ErrNoForest
+	}
 	if !s.Interrupted() && s.MaxStates > 0 && s.States >= s.MaxStates {
 		s.cut(OutOfStates)
 	}

@@ -10,12 +10,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/model"
 )
 
 // Search is one search of a system. It can be used only once.
@@ -32,6 +34,7 @@ type Search struct {
 	limits  limits
 	made    map[step]bool     // see NoteMove
 	acted   map[Activity]bool // likewise
+	forest  *forest           // see StandFor
 }
 
 // Result is the result of a search. The results for properties are in its Checker.
@@ -42,7 +45,7 @@ type Result struct {
 	Panic          *Panic // a move for which a handler panicked, or nil
 	Left           int64  // number of states that were not expanded, but can have moves
 	Walks          int64  // number of random walks
-	Reduced        bool   // states that differ only in dead messages are counted once
+	Reduced        bool   // states that differ only in dead messages are counted once, or leaves are made on demand
 	HasEndlessPile bool   // messages to a crashed agent can pile up for ever, so only a reduced search can end
 	WhyKept        string // likewise
 	Pile           *Pile  // a reason why the search does not end, or nil
@@ -116,8 +119,8 @@ type Found interface {
 	// PathTo returns a shortest path to a state at a depth.
 	PathTo(to global.State, depth int) global.Path
 
-	// MoveBetween returns a move from one state to another: the last in the order of CompareMoves.
-	MoveBetween(from, to global.State) global.Move
+	// Extend adds to the path to a state a step from there to another state: the last in the order of CompareMoves.
+	Extend(path global.Path, from, to global.State) global.Path
 }
 
 // ErrCut ends a search early, because of a limit or a violation. The Result contains the reason.
@@ -160,21 +163,22 @@ func (s *Search) PathOf(i int) global.Path {
 	}
 	path := s.Found.PathTo(p.Nearest.At, p.Depth)
 	if p.Nearest.To != nil {
-		path.Moves = append(path.Moves, s.Found.MoveBetween(p.Nearest.At, *p.Nearest.To))
+		path = s.Found.Extend(path, p.Nearest.At, *p.Nearest.To)
 	}
 	return path
 }
 
 // PathToPanic returns the path to the state in which a handler panicked.
 func (s *Search) PathToPanic() global.Path {
-	return s.pathTo(s.Panic.At, s.Panic.Depth)
+	return s.pathTo(s.Panic.At, s.Panic.Depth, s.Panic.Move)
 }
 
-func (s *Search) pathTo(at global.State, depth int) global.Path {
+// pathTo returns the path after which a move of a state is possible.
+func (s *Search) pathTo(at global.State, depth int, next global.Move) global.Path {
 	if s.Found == nil {
 		return s.Current
 	}
-	return s.Found.PathTo(at, depth)
+	return s.Sys.Before(s.Found.PathTo(at, depth), next)
 }
 
 // Begin starts the agents if necessary, and returns the start states without duplicates.
@@ -228,11 +232,24 @@ func (s *Search) ShareEvidence() {
 	for _, e := range Gather(s.Peers, s.Checker.Evidence()) {
 		s.Checker.AddEvidence(e)
 	}
+	if slices.Contains(Gather(s.Peers, s.Sys.Connections.HasGivenUp()), true) {
+		s.Sys.Connections.GaveUp.Store(true)
+	}
 }
 
 // IsComplete reports whether a search that is not random has explored all states.
 func (s *Search) IsComplete() bool {
-	return s.Starts != nil && s.Left == 0 && s.Beyond == 0 && s.Panic == nil
+	return s.Starts != nil && s.Left == 0 && s.Beyond == 0 && s.Panic == nil && !s.LacksRunsOf(s.System())
+}
+
+// LacksRunsOf reports whether the search lacks runs of a system because of a limit on late ends that the user has not set.
+// The search is one of that system, or of an over-approximation.
+func (s *Search) LacksRunsOf(sys *model.System) bool {
+	if sys.MaxBehind != nil || !s.Sys.Connections.HasGivenUp() {
+		return false
+	}
+	_, isBinding := sys.Behind()
+	return isBinding
 }
 
 // IsOver reports whether a violation ends the search.
@@ -264,7 +281,7 @@ func (s *Search) Finish(err error) error {
 		err = s.Checker.Err
 	}
 	if m := new(UserError); errors.As(err, &m) {
-		m.Path = s.pathTo(m.At, m.Depth)
+		m.Path = s.pathTo(m.At, m.Depth, m.Move)
 	}
 	return err
 }

@@ -159,7 +159,9 @@ func (s *saturator) editedConnection(e *edit, end *local.End, before uint32) uin
 		list = list[1:]
 	}
 	rules, marks := s.Sys.Connections.Rules, markCount(flags&allMarks/oneMark)
-	rules.Apply(e.atReceiver, sidesOf(flags, ofReceiver, ofSender), &list)
+	if rules.Apply(e.atReceiver, sidesOf(flags, ofReceiver, ofSender), &list) {
+		s.Sys.Connections.GaveUp.Store(true)
+	}
 	rules.Apply(e.atSender, sidesOf(flags, ofSender, ofReceiver), &marks)
 	if marks > mostMarks {
 		StopAt(errTooManyMarks)

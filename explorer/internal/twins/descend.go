@@ -75,7 +75,11 @@ func (d *descent) shrinkOn(axis smaller.Axis) error {
 func (d *descent) lower(from failure, axis smaller.Axis) (_ failure, isLower bool, err error) {
 	if moves := from.script.Len(); axis.In(from.lowered) > moves+1 { // the path cannot spend more of a budget, and hardly needs more of anything else
 		for value := axis.Least; value <= moves; value++ {
-			next, fails, err := d.replay(d.turn, from.lowered.With(axis.Name, value), from.script)
+			setting, isValid := d.with(from, axis, value)
+			if !isValid {
+				continue
+			}
+			next, fails, err := d.replay(d.turn, setting, from.script)
 			if fails || err != nil {
 				return next, fails, err
 			}
@@ -96,11 +100,17 @@ func (d *descent) below(from failure, axis smaller.Axis) (_ smaller.Setting, exi
 		return nil, false
 	}
 	for value := current - 1; value >= axis.Least; value-- {
-		if setting := from.lowered.With(axis.Name, value); d.isValid(setting) {
+		if setting, isValid := d.with(from, axis, value); isValid {
 			return setting, true
 		}
 	}
 	return nil, false
+}
+
+// with returns the setting of a failure with another value on an axis. That is not valid if the value makes no difference.
+func (d *descent) with(from failure, axis smaller.Axis, value int) (_ smaller.Setting, isValid bool) {
+	setting := d.broken.Space.Plain(from.lowered.With(axis.Name, value))
+	return setting, axis.In(setting) == value && d.isValid(setting)
 }
 
 // round searches the next lower setting on each axis. It first tries the settings in which the fix is

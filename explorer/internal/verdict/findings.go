@@ -20,18 +20,19 @@ type Findings struct {
 
 	Unrepeated []Unrepeated
 
-	Proof     *Proof          // of an over-approximation, or nil
-	Refuted   map[string]bool // the sometimes properties that an over-approximation cannot reach
-	Spurious  []Spurious
-	Obstacles []Obstacle
-	Smaller   []Smaller // in the order of their searches
-	Sample    Sample
-	PlainGo   string   // the property that only runs as plain Go violate, or ""
-	Caveats   []Caveat // that follow from no evidence: those of runs as plain Go, and those of a fixed twin
-	EndedBy   string   // the name of the search.Cut that has left something undecided, or ""
-	IsEffort  bool     // several searches have shared the work
-	IsRandom  bool     // the only search has made random walks
-	IsFix     bool     // the system is a fixed twin, whose broken twin has shown that the test can fail
+	Proof      *Proof          // of an over-approximation, or nil
+	Refuted    map[string]bool // the sometimes properties that an over-approximation cannot reach
+	Spurious   []Spurious
+	Obstacles  []Obstacle
+	Smaller    []Smaller // in the order of their searches
+	Sample     Sample
+	PlainGo    string   // the property that only runs as plain Go violate, or ""
+	Caveats    []Caveat // that follow from no evidence: those of runs as plain Go, and those of a fixed twin
+	EndedBy    string   // the name of the search.Cut that has left something undecided, or ""
+	IsEffort   bool     // several searches have shared the work
+	IsRandom   bool     // the only search has made random walks
+	HasGivenUp bool     // a search lacks runs, because of a limit on late ends that the user has not set
+	IsFix      bool     // the system is a fixed twin, whose broken twin has shown that the test can fail
 }
 
 // Direct is what searches of the system itself have found.
@@ -92,6 +93,7 @@ type Proof struct {
 	IsOfSystem bool
 
 	IsWithoutClocks bool // a running countdown could expire at any moment
+	IsWithoutLimit  bool // it covers ends that are any number of connections behind
 
 	IsSymbolic, IsBySweep, IsOnSet bool
 	Counts                         Counts
@@ -208,6 +210,7 @@ func (f Findings) With(other Findings) Findings {
 	f.Smaller = slices.Concat(f.Smaller, other.Smaller)
 	f.Caveats = slices.Concat(f.Caveats, other.Caveats)
 	f.PlainGo = cmp.Or(f.PlainGo, other.PlainGo)
+	f.HasGivenUp = f.HasGivenUp || other.HasGivenUp
 	f.Sample = Sample{
 		Moves: f.Sample.Moves + other.Sample.Moves, Deepest: max(f.Sample.Deepest, other.Sample.Deepest), Walks: f.Sample.Walks + other.Sample.Walks,
 		Reaching: merged(f.Sample.Reaching, other.Sample.Reaching, sum), Runs: merged(f.Sample.Runs, other.Sample.Runs, sum),

@@ -59,10 +59,11 @@ func canBreakAlone(sys *model.System) bool {
 	return slices.ContainsFunc(model.Faults(), func(f model.Fault) bool { return !f.OfAgents() && f.Allowed(sys) })
 }
 
-// assumptionAboutBreaks returns what the limit of model.System.Behind leaves out, and what the method
+// assumptionAboutBreaks returns what the user's model.System.MaxBehind leaves out, and what the method
 // Disconnected relies on, or "".
-func assumptionAboutBreaks(sys *model.System) string {
-	limit, isAssumed := sys.Behind()
+func (d *Decision) assumptionAboutBreaks(sys *model.System) string {
+	limit, isBinding := sys.Behind()
+	isAssumed := isBinding && sys.MaxBehind != nil && !d.IsWithoutLimit
 	text := "a connection breaks at both ends at once"
 	if limit > 0 {
 		text = fmt.Sprintf("no agent is more than %s behind its peer", printable.Plural(int64(limit), "connection"))

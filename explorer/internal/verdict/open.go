@@ -50,6 +50,8 @@ func WhyOpen(p model.Property, f *Findings, needsSize bool) string {
 		return "it is still pending where an agent halts"
 	case f.IsExhausted && f.HasCrossed:
 		return "nothing beyond the boundary is explored"
+	case f.HasGivenUp && (f.Proof == nil || !slices.Contains(f.Proof.Covers, p.Name)):
+		return "connections can break without end, and no search covers an agent that is any number of them behind its peer"
 	case p.Kind == model.KindSometimes:
 		return "no search has reached it, and none has shown that it cannot be reached"
 	case isOfRuns && p.Stop == nil && !found.ReadsNetwork && len(ofSystem) > 0:

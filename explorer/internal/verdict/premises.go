@@ -22,7 +22,7 @@ type premises struct{ *search.Search }
 // about them. isExhaustive is as for Of.
 func (d *Decision) Premises(s *search.Search, isExhaustive bool) (assumptions, notes []string) {
 	r := premises{s}
-	assumptions = slices.Concat(d.assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.skippedMoves(), r.forcedActions(), r.arrivals(), r.strongFairness())
+	assumptions = slices.Concat(d.assumptionsOf(r.System()), r.assumedStops(), r.uncheckedStarts(), r.skippedMoves(), r.forcedActions(), r.arrivals(), r.strongFairness())
 	if r.Left == 0 && isExhaustive && r.Panic == nil && r.Worst() < 0 {
 		assumptions = append(assumptions, DiskAssumptions(s)...)
 	}
@@ -54,7 +54,7 @@ func (d *Decision) assumptionsOf(sys *model.System) (assumptions []string) {
 		}
 		assumptions = append(assumptions, "every partition is "+text)
 	}
-	if text := assumptionAboutBreaks(sys); text != "" {
+	if text := d.assumptionAboutBreaks(sys); text != "" {
 		assumptions = append(assumptions, text)
 	}
 	if sys.TimersLast {

@@ -14,7 +14,7 @@ import (
 // SoFar returns the findings of a search that is paused. It calls no handler, and takes no pass. It reports no violation: a search
 // that has one ends.
 func SoFar(s *search.Search) Findings {
-	f := Findings{Sample: SampleOf(s)}
+	f := Findings{Sample: SampleOf(s), HasGivenUp: s.LacksRunsOf(s.System())}
 	f.Direct = Direct{
 		Properties: map[string]Property{}, Evidence: s.EvidenceSoFar(),
 		HasMoved: s.Transitions > 0, HasCrossed: s.Beyond > 0, HasDelivered: s.Sys.HasEffectiveDelivery(),
@@ -57,7 +57,7 @@ func Of(s *search.Search, isExhaustive bool) Findings {
 	}
 	f.IsComplete = isExhaustive && s.IsComplete()
 	hasDecidedAll := f.IsComplete && !s.Checker.Any((*property.Property).IsUndecided)
-	f.IsExhausted = hasDecidedAll || (isExhaustive && s.Cut == nil)
+	f.IsExhausted = hasDecidedAll || (isExhaustive && s.Cut == nil && !f.HasGivenUp) // a proof on a set needs no limit
 	if s.Cut != nil && (s.Left > 0 || !isExhaustive || isCutInRuns(s)) {
 		f.EndedBy = s.Cut.Name
 	}
@@ -104,6 +104,6 @@ func SampleOf(s *search.Search) Sample {
 func CountsOf(s *search.Search) Counts {
 	return Counts{
 		States: s.States, Transitions: s.Transitions - s.Discarded, Terminal: s.Terminal, HandlerCalls: s.Sys.HandlerCalls,
-		Depth: s.Deepest, IsReduced: s.Reduced, Symmetry: s.Classes(),
+		Depth: s.Deepest, IsReduced: s.Reduced || s.IsForest(), Symmetry: s.Classes(),
 	}
 }

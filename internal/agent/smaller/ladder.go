@@ -5,6 +5,8 @@ import (
 	"maps"
 	"math"
 	"slices"
+
+	"github.com/caulk-go/caulk/internal/call"
 )
 
 // Ladder chooses the next setting to search, from the results of earlier ones. It searches nothing
@@ -85,13 +87,19 @@ func (s *Space) Ladder(rank float64) *Ladder {
 	return &Ladder{space: s, rank: rank, isValid: map[string]bool{}}
 }
 
-// Lowest returns the smallest setting.
+// Lowest returns the smallest setting with all late ends. Without a fault, they cost nothing; see AtOnce.
 func (s *Space) Lowest() Setting {
 	lowest := Setting{}
 	for _, a := range s.Axes() {
 		lowest[a.Name] = a.Least
 	}
+	delete(lowest, behindName)
 	return lowest
+}
+
+// AtOnce returns the setting in which only the limit on late ends is lower than in the system, if the system has late ends.
+func (s *Space) AtOnce() (_ Setting, exists bool) {
+	return Setting{behindName: 0}, call.HasLateEnds(s.sys)
 }
 
 // Rung returns the one of a setting, which it adds if necessary. The caller fills in its results.

@@ -10,12 +10,13 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 )
 
 // Setting contains the values that are lower than in the system. The name of a value is that of a parameter, "agents",
-// "starts" for the number of agents that are started, or that of a budget after "max-".
+// "starts" for the number of agents that are started, that of a budget after "max-", or "max-behind", which can only be 0.
 type Setting map[string]int
 
 // Whole returns the setting of the system itself. An empty or nil Setting never means anything else.
@@ -29,6 +30,7 @@ const (
 	starts        = "starts"
 	budgetPrefix  = "max-"
 	timeoutsName  = budgetPrefix + "timeouts"
+	behindName    = budgetPrefix + "behind"
 	upgradesName  = budgetPrefix + "upgrades"
 	rollbacksName = budgetPrefix + "rollbacks"
 )
@@ -123,7 +125,23 @@ func New(sys *model.System, algorithm *model.Algorithm, reach Reach) (*Space, er
 			s.add(budgetPrefix+b.String(), least, unlimited, false)
 		}
 	}
+	if call.HasLateEnds(sys) {
+		s.axes = append(s.axes, axis{name: behindName, values: []int{0}, top: unlimited})
+	}
 	return s, err
+}
+
+// Plain returns a setting without the limit 0 if no connection can break in it. Both have the same system.
+func (s *Space) Plain(setting Setting) Setting {
+	if !setting.LowersBehind() {
+		return setting
+	}
+	plain := maps.Clone(setting)
+	delete(plain, behindName)
+	if sys, err := s.System(plain); err != nil || call.HasLateEnds(&sys) {
+		return setting
+	}
+	return plain
 }
 
 func (s *Space) addAxesOfAlgorithm(reach Reach) {
@@ -208,6 +226,12 @@ func (s Setting) LowersTimeouts() bool {
 	return isLowered
 }
 
+// LowersBehind reports whether a setting has the limit 0 on late ends.
+func (s Setting) LowersBehind() bool {
+	_, isLowered := s[behindName]
+	return isLowered
+}
+
 // LowersAgents reports whether a setting has fewer agents, or starts fewer.
 func (s Setting) LowersAgents() bool {
 	_, hasFewer := s[agents]
@@ -236,6 +260,9 @@ func (s *Space) Check(setting Setting) error {
 		i := slices.Index(names, name)
 		if i < 0 {
 			return fmt.Errorf("%q cannot be lowered: use one of %q", name, names)
+		}
+		if name == behindName && setting[name] != 0 {
+			return fmt.Errorf("%s=%d: use 0, or set System.MaxBehind", name, setting[name])
 		}
 		if setting[name] > s.axes[i].top {
 			return fmt.Errorf("%s=%d is more than the system has: use at most %d", name, setting[name], s.axes[i].top)

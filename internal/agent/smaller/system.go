@@ -93,6 +93,7 @@ func (s *Space) System(setting Setting) (model.System, error) {
 	for name, n := range setting { //tidy:unordered each value has its own place
 		budget, isBudget := strings.CutPrefix(name, budgetPrefix)
 		switch {
+		case name == behindName:
 		case isBudget:
 			b, _ := engine.Named(model.AllBudgets(), budget)
 			budgets[b] = n
@@ -122,6 +123,9 @@ func (s *Space) System(setting Setting) (model.System, error) {
 		}
 	}
 	sys.Budgets = budgets
+	if limit, isLowered := setting[behindName]; isLowered {
+		sys.MaxBehind = &limit
+	}
 	err := sys.Check()
 	return sys, err
 }
@@ -291,9 +295,4 @@ func withValues(flags []string, name string) (some []string) {
 		}
 	}
 	return some
-}
-
-// CanLowerBehind reports whether a system is valid, leaves model.System.MaxBehind at its default, and has fewer moves with the limit 0.
-func CanLowerBehind(sys *model.System) bool {
-	return sys.MaxBehind == nil && sys.Check() == nil && call.HasLateEnds(sys)
 }

@@ -78,8 +78,8 @@ type Inbox interface {
 	Sever()      // removes the messages behind the last mark
 }
 
-// Apply changes an inbox. The sides are those after the move.
-func (r Rules) Apply(c Change, s Sides, in Inbox) {
+// Apply changes an inbox. The sides are those after the move. It reports whether the limit has made the end give up a connection.
+func (r Rules) Apply(c Change, s Sides, in Inbox) (givesUp bool) {
 	if c.leaves {
 		in.Leave()
 	}
@@ -106,5 +106,7 @@ func (r Rules) Apply(c Change, s Sides, in Inbox) {
 		if s.Own.Listens {
 			in.Drain()
 		}
+		return true
 	}
+	return false
 }

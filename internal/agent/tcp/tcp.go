@@ -13,15 +13,16 @@ import (
 
 // Rules are the parts of a system on which the rules depend.
 type Rules struct {
-	Limit          int // of the marks of an end; see model.System.Behind
+	Limit          int  // of the marks of an end; see model.System.Behind
+	IsBinding      bool // the faults can exceed that limit
 	TimersLast     bool
 	HasDisconnects bool
 }
 
 // RulesOf returns the rules of a system.
 func RulesOf(sys *model.System) Rules {
-	limit, _ := sys.Behind()
-	return Rules{Limit: limit, TimersLast: sys.TimersLast, HasDisconnects: sys.Budgets[model.Disconnects] > 0}
+	limit, isBinding := sys.Behind()
+	return Rules{Limit: limit, IsBinding: isBinding, TimersLast: sys.TimersLast, HasDisconnects: sys.Budgets[model.Disconnects] > 0}
 }
 
 // Process describes the agent at an end.
@@ -52,20 +53,24 @@ type End struct {
 }
 
 // Has reports whether an end has moves with a signal.
-func (r Rules) Has(e End, s connection.Signal) bool {
-	switch s {
-	case connection.Notice:
-		return e.Own.Listens && e.Behind > 0
-	case connection.Idle:
-		return !e.HasLatest && r.canBreak(e)
-	case connection.Held:
-		return e.Own.Listens && e.Behind > 0 && e.HasLatest
-	case connection.Leave:
-		return !e.Own.Listens && e.Behind > 0
-	case connection.Skip:
-		return e.Own.Listens && e.Behind > 1
+func (r Rules) Has(e End, s connection.Signal) bool { return r.Signals(e)>>s&1 != 0 }
+
+// Signals returns a mask with a bit for each signal that an end Has.
+func (r Rules) Signals(e End) (mask uint8) {
+	add := func(s connection.Signal, has bool) {
+		if has {
+			mask |= 1 << s
+		}
 	}
-	return r.TimersLast && e.Behind > 0 && e.HasNext
+	add(connection.Idle, !e.HasLatest && r.canBreak(e))
+	if e.Behind > 0 {
+		add(connection.Notice, e.Own.Listens)
+		add(connection.Held, e.Own.Listens && e.HasLatest)
+		add(connection.Leave, !e.Own.Listens)
+		add(connection.Skip, e.Own.Listens && e.Behind > 1)
+		add(connection.Drain, r.TimersLast && e.HasNext)
+	}
+	return mask
 }
 
 // BreaksAnyIdle reports whether an end without the method Disconnected can have the signal Idle. Such

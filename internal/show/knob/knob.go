@@ -14,10 +14,12 @@ var (
 	Effort         = Knob{"--effort 1", "Options.Effort: 1"}
 	Faults         = Knob{"--faults", "System.WithFaults"}
 	FaultBudgets   = Knob{"flags such as --max-crashes", "System.Budgets"}
+	MaxBehind      = Knob{"--max-behind", "System.MaxBehind"}
 	MaxMemory      = Knob{"--max-memory", "Options.MaxMemory"}
 	MaxStates      = Knob{"--max-states", "Options.MaxStates"}
 	MaxTime        = Knob{"--max-time", "Options.MaxTime"}
 	MaxTimeouts    = Knob{"--max-timeouts", "model.Timeouts in System.Budgets"}
+	NoLateEnds     = Knob{"--max-behind 0", "System.MaxBehind: new(0)"}
 	NoReduction    = Knob{"--reduce none", "Options.NoReduction"}
 	NoTimeoutLimit = Knob{"--max-timeouts unlimited", "no model.Timeouts in System.Budgets"}
 	PrivateNetwork = Knob{"--private-network", "Options.PrivateNetwork"}
@@ -25,7 +27,7 @@ var (
 	Symmetry       = Knob{"--symmetry", "Options.Symmetry"}
 	TimersLast     = Knob{"--timers-last", "System.TimersLast"}
 
-	all = []Knob{Assumptions, Depth, Effort, Faults, FaultBudgets, MaxMemory, MaxStates, MaxTime, MaxTimeouts, NoReduction, NoTimeoutLimit, PrivateNetwork, Set, Symmetry, TimersLast}
+	all = []Knob{Assumptions, Depth, Effort, Faults, FaultBudgets, MaxBehind, MaxMemory, MaxStates, MaxTime, MaxTimeouts, NoLateEnds, NoReduction, NoTimeoutLimit, PrivateNetwork, Set, Symmetry, TimersLast}
 )
 
 // String returns both names.

@@ -111,7 +111,7 @@ func LacksMemory(r *explorer.Report) bool {
 func whyIncomplete(r *explorer.Report) string {
 	states := plural(r.States, "state")
 	switch {
-	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == explorer.BoundHalt }):
+	case hasBound(r, explorer.BoundHalt):
 		return "no violation, but a liveness property is still pending where an agent halts, and the rest of that run is unknown"
 	case r.Effort != nil && r.EndedBy().Name == explorer.BoundEffort && r.Shard.Of > 0:
 		return fmt.Sprintf("no violation in shard %s of an effort of %d, which is no proof", r.Shard, r.Effort.Amount)
@@ -123,6 +123,8 @@ func whyIncomplete(r *explorer.Report) string {
 		return fmt.Sprintf("no violation on %s through %s, which proves nothing", plural(*r.Walks, "walk"), states)
 	case len(r.Bounds) == 1 && r.Bounds[0].Name == explorer.BoundBoundary:
 		return "no violation in " + states + ", but nothing beyond the boundary was explored"
+	case len(r.Bounds) == 1 && r.Bounds[0].Name == explorer.BoundBehind:
+		return "no violation in " + states + ", but an agent can be further behind its peer than in these"
 	}
 	return "no violation in " + states + ", but not all was explored"
 }

@@ -30,6 +30,8 @@ func limit(r *explorer.Report, b explorer.Bound, reader knob.Reader) string {
 	switch {
 	case b.Name == servicetest.BoundFaults:
 		return fmt.Sprintf("%s was not explored: a service has no such fault.", b.Limit)
+	case b.Name == explorer.BoundBehind:
+		return fmt.Sprintf("Connections can break without end, and no agent was more than %s behind its peer.", plural(number(b.Limit), "connection"))
 	case b.Name == explorer.BoundShards:
 		return fmt.Sprintf("There is no report of shard %v.", b.Limit)
 	case r.Effort != nil && r.Effort.Rounds != nil && b.IsEarly():

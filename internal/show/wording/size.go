@@ -78,6 +78,8 @@ func step(f explorer.Factor) string {
 	ordinals := []string{"a first", "a second", "a third", "a fourth", "a fifth", "a sixth", "a seventh", "an eighth", "a ninth"}
 	noun := singular(name)
 	switch {
+	case name == "behind":
+		return "any number of half-open connections in place of none"
 	case f.To == 0:
 		return fmt.Sprintf("any number of %s in place of %d", name, f.From)
 	case f.To == f.From+1 && f.From >= 0 && f.From < len(ordinals) && noun != "":

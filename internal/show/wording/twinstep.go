@@ -54,7 +54,10 @@ func stepToFix(r *explorer.Report, reader Reader) string {
 	if r.Effort != nil && r.Verdict == explorer.Holds { // the bug is known only in a smaller size
 		return "to prove the fix in a setting that has the bug, " + raiseEffort(FurtherEffort(r.Effort), reader)
 	}
-	if slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == explorer.BoundBoundary }) {
+	if hasBound(r, explorer.BoundBehind) {
+		return stepToLimitBreaks(reader)
+	}
+	if hasBound(r, explorer.BoundBoundary) {
 		return "to prove the fix, replace System.Boundary by limits in the agents, because nothing beyond it is explored"
 	}
 	if r.Effort == nil || r.Effort.Remedy == nil {

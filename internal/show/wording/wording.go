@@ -64,7 +64,7 @@ func Of(r *explorer.Report, reader Reader) Result {
 		result.Properties = append(result.Properties, property(r, p))
 	}
 	if step := nextStep(r, reader); step != "" {
-		result.Next = []string{"next: " + step}
+		result.Next = []string{"next: " + withLimit0(r, reader, step)}
 	}
 	return result
 }
@@ -159,6 +159,8 @@ func nextStep(r *explorer.Report, reader Reader) string {
 		return "let the effort run to its end, or choose a lower one"
 	case isIncomplete && r.Effort != nil && r.Effort.LacksMemory:
 		return "give the search more memory, or lower the number of agents, requests or faults"
+	case isIncomplete && hasBound(r, explorer.BoundBehind) && !r.EndedBy().IsEarly():
+		return stepToLimitBreaks(reader)
 	case stepToDeepBugs(r, reader) != "":
 		return stepToDeepBugs(r, reader)
 	case remedy(r, reader) != "":
@@ -192,6 +194,23 @@ func nextStep(r *explorer.Report, reader Reader) string {
 		return faultsToCheck(r.Effort) + ", try " + reader.Name(knob.Faults)
 	}
 	return ""
+}
+
+func hasBound(r *explorer.Report, name string) bool {
+	return slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == name })
+}
+
+// stepToLimitBreaks returns the next step after a search in which an end has given up a connection.
+func stepToLimitBreaks(reader Reader) string {
+	return "for a proof, give a budget to each fault that breaks a connection, or assume a limit with " + reader.Name(knob.MaxBehind)
+}
+
+// withLimit0 adds another way to look deeper to the next step of a search. The step comes last, because it can end in a command.
+func withLimit0(r *explorer.Report, reader Reader, step string) string {
+	if r.Verdict != explorer.Incomplete || !r.EndedBy().HasLateEnds || !r.EndedBy().IsEarly() {
+		return step
+	}
+	return "to look deeper, but without half-open connections, try " + reader.Name(knob.NoLateEnds) + "; or, " + step
 }
 
 // stepToPath returns the next step after a violation without a path.

@@ -69,6 +69,7 @@ export function showAgents(state) {
   const cards = (state.Agents || []).map((a) =>
     element("article", { class: (a.Moved ? "moved " : "") + (a.Wrong ? "wrong" : ""), "aria-label": a.Name },
       element("h3", {}, String(a.ID), " ", element("span", {}, a.Kind), " ", element("code", {}, a.Label), a.Crashed ? " crashed" : ""),
+      ...(a.Late || []).map((text) => element("p", { class: "late" }, text)),
       element("dl", {}, ...a.Fields.map((f) => field(f, a.ID)))));
   if (state.Observer) cards.push(element("article", { class: "observer", "aria-label": "observer" }, element("h3", {}, element("span", {}, "Observer")), element("dl", {}, ...state.Observer.map((f) => field(f)))));
   $("agents").replaceChildren(...cards);
@@ -85,7 +86,8 @@ function field(f, agent) {
 export function showNetwork(messages) {
   $("flying").textContent = messages.reduce((n, m) => n + m.Copies, 0) || "";
   list("network", messages.map((m) =>
-    element("li", { title: m.Body, class: m.New && "new" }, m.Text, m.Copies > 1 ? " × " + m.Copies : "", m.New ? element("span", { class: "unseen" }, " new") : "")), "no message");
+    element("li", { title: m.Body, class: m.New && "new" }, m.Text, m.Copies > 1 ? " × " + m.Copies : "",
+      m.Remark ? element("span", { class: "late" }, ` (${m.Remark})`) : "", m.New ? element("span", { class: "unseen" }, " new") : "")), "no message");
 }
 
 // lastMove describes the last move in a sentence, for screen readers.
