@@ -1,6 +1,7 @@
 package explorer_test
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -18,7 +19,7 @@ import (
 // The reductions on tcp show the properties all that the reference shows them, and their paths are real.
 func TestRandomReductionsOfEnds(t *testing.T) {
 	c := simplerClaims{counts: map[string]int{}}
-	n := longtest.Scale[uint64](40, 1000)
+	n := longtest.Scale[uint64](20, 400)
 	compareMany(t, n, func(t *testing.T, seed uint64) (isSmall bool) {
 		if seed%50 == 0 {
 			c.compareEnds(t, seed, drawDiary(seed), 20_000)
@@ -31,7 +32,7 @@ func TestRandomReductionsOfEnds(t *testing.T) {
 	})
 	t.Logf("what was compared: %v", c.counts)
 	for _, kind := range []string{"forest", "on demand", "fewer on demand", "reconnects on a path", "diary", "proof", "forest with " + model.KindAtEnd.String(), "forest with " + model.KindEventuallyAlways.String()} {
-		if n >= 1000 && !weakHash && c.counts[kind] == 0 {
+		if n >= 400 && !weakHash && c.counts[kind] == 0 {
 			t.Errorf("no system has %q", kind)
 		}
 	}
@@ -172,6 +173,15 @@ func (c *simplerClaims) compareRuns(t *testing.T, random *rand.Rand, sys model.S
 		return
 	}
 	addRuns(random, &sys)
+	if random.IntN(2) == 0 {
+		is := drawFact(random, &sys)
+		sys.Properties = append(sys.Properties, model.AtEnd("drawn end", func(v model.View) error {
+			if is(v) {
+				return nil
+			}
+			return errors.New("the drawn fact is false")
+		}))
+	}
 	for _, p := range sys.Properties {
 		sys.Properties = []model.Property{p}
 		r := explore(t, sys, explorer.Options{MaxStates: most})

@@ -117,8 +117,8 @@ func TestAFixMustNotStopEarly(t *testing.T) {
 		"a real fix":             {shopper{true, 3, each}, ""},
 		"one receipt for all":    {shopper{true, 3, func(n int) int { return n / 3 * 3 }}, ""},
 		"other numbers":          {shopper{true, 3, func(n int) int { return 100 + n }}, ""},
-		"stops after the first":  {shopper{true, 1, each}, "the last value of Done of agent 1 (3)"},
-		"stops before the third": {shopper{true, 2, each}, "the last value of Done of agent 1 (3)"},
+		"stops after the first":  {shopper{true, 1, each}, "the value 3 of Done of agent 1"},
+		"stops before the third": {shopper{true, 2, each}, "the value 3 of Done of agent 1"},
 	} {
 		pair := Twins{Broken: twin(shopper{false, 3, each}), Fixed: twin(c.fixed)}
 		wantFailure(t, name, checkTwins(t.Context(), t, pair, time.Minute), c.says)
