@@ -259,9 +259,10 @@ func pairs() map[string]scenario.Twins {
 	withoutBackoff := all["twins/mesh"]
 	withoutBackoff.Accept = []explorer.Caveat{{Kind: explorer.CaveatLostActivity}}
 	all["twins/mesh"] = withoutBackoff
-	withIdleTimers := all["twins/standby"] // as in holds/standby
-	withIdleTimers.Accept = []explorer.Caveat{{Kind: explorer.CaveatIdleTimer}}
-	all["twins/standby"] = withIdleTimers
+	// The standby has idle timers, as in holds/standby, and the fix is that it takes no part in a view change.
+	withIdleStandby := all["twins/standby"]
+	withIdleStandby.Accept = []explorer.Caveat{{Kind: explorer.CaveatIdleTimer}, {Kind: explorer.CaveatLostActivity}}
+	all["twins/standby"] = withIdleStandby
 	maps.Copy(all, mended())
 	return all
 }

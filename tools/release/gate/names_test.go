@@ -102,7 +102,11 @@ var samples = []string{
 	"diff resend-twice resend --param commands=9 --max-disconnects 9 --effort 1",
 	"explore --algo twophase --property consistent",
 	"explore --algo election --depth 2",
-	"explore --algo twophase-log --param managers=7 --effort 1", // it is large enough to have smaller settings
+	"explore --algo twophase-log --param managers=7 --effort 1",                     // it is large enough to have smaller settings
+	"diff resend-twice resend --param commands=9 --max-disconnects 1000 --effort 1", // likewise
+
+	// Its fix is proved only in a smaller setting.
+	"diff raft-forgetsvote raft --restart 1,2,3 --max-restarts 2 --param terms=5 --param entries=4 --param candidates=3 --param rivals=3 --effort 1",
 }
 
 // observeReports returns the exit status of each sample, and the fields in the reports of each
