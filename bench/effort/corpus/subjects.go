@@ -263,6 +263,11 @@ func pairs() map[string]scenario.Twins {
 	withIdleStandby := all["twins/standby"]
 	withIdleStandby.Accept = []explorer.Caveat{{Kind: explorer.CaveatIdleTimer}, {Kind: explorer.CaveatLostActivity}}
 	all["twins/standby"] = withIdleStandby
+	// With late ends, an effort of 1 proves no setting of nonvoter that has the bug.
+	atBothEnds := all["twins/nonvoter"]
+	atBothEnds.Broken.System.MaxBehind = new(0)
+	atBothEnds.Fixed.System.MaxBehind = new(0)
+	all["twins/nonvoter"] = atBothEnds
 	maps.Copy(all, mended())
 	return all
 }
