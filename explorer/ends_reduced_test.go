@@ -136,7 +136,7 @@ func (c *simplerClaims) compareEnds(t *testing.T, seed uint64, sys model.System,
 			before, after, _ := strings.Cut(text, " → ")
 			return before == after && !want[text]
 		})
-		isCut := slices.ContainsFunc(whole.Bounds, func(b explorer.Bound) bool { return b.Name == explorer.BoundBehind })
+		isCut := hasBound(whole, explorer.BoundBehind)
 		if !maps.Equal(got, want) || r.Verdict != whole.Verdict && !isCut {
 			t.Errorf("%s: %s, and the properties have seen %d states and changes; want %s, and %d", how, r.Verdict, len(got), whole.Verdict, len(want))
 		}
