@@ -4,9 +4,13 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/bench/effort/corpus/chainlog"
+	"github.com/caulk-go/caulk/bench/effort/corpus/dataflow"
 	"github.com/caulk-go/caulk/bench/effort/corpus/isr"
+	"github.com/caulk-go/caulk/bench/effort/corpus/keepers"
 	"github.com/caulk-go/caulk/bench/effort/corpus/ledger"
+	"github.com/caulk-go/caulk/bench/effort/corpus/lessor"
 	"github.com/caulk-go/caulk/bench/effort/corpus/locktxn"
+	"github.com/caulk-go/caulk/bench/effort/corpus/merge"
 	"github.com/caulk-go/caulk/bench/effort/corpus/shardmove"
 	"github.com/caulk-go/caulk/bench/effort/queue"
 	"github.com/caulk-go/caulk/explorer"
@@ -17,9 +21,9 @@ import (
 // The rows "recall/" measure what an effort misses in designs that were written as production code,
 // and not to show a bug.
 //
-// Tune on the queue, on isr and on the natural models. The designs ledger and locktxn are set aside:
+// Tune on the queue, isr, ledger and the natural models. The designs dataflow and locktxn are set aside:
 // whoever changes a search should not read them, and should run them only at the end. Their tests
-// show a path for each mistake, as those of chainlog and shardmove do.
+// show a path for each mistake, as those of ledger, chainlog and shardmove do.
 
 // mustFind makes one effort without an aim, and so without the threefold allowance. Package scenario
 // would search a second time after a miss.
@@ -48,9 +52,10 @@ func mistaken() map[string]explorer.Twin {
 	for _, m := range shardmove.Mistakes {
 		all["shardmove/"+string(m)] = explorer.Twin{System: shardmove.System(m)}
 	}
-	for _, a := range natural() {
+	for _, a := range append(natural(), keepers.Algorithm, lessor.Algorithm, merge.Algorithm) {
 		all["natural/"+a.Name] = variant(a, 0)
 	}
+	addMistakes(all, "dataflow", &dataflow.Algorithm, dataflow.Mistakes)
 	addMistakes(all, "ledger", &ledger.Algorithm, ledger.Mistakes)
 	addMistakes(all, "locktxn", &locktxn.Algorithm, locktxn.Mistakes)
 	addMistakes(all, "isr", isr.Algorithm, isr.Mistakes)
