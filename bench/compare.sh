@@ -17,5 +17,6 @@ fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 # -buildvcs=auto, so that the table can name the commit whatever GOFLAGS says.
-go build -buildvcs=auto -o "$work" ../cmd/caulk ./compare ./compare/dining
+go build -buildvcs=auto -o "$work" ../cmd/caulk
+go -C compare build -buildvcs=auto -o "$work" . ./dining
 "$work/compare" "$work" "$@"

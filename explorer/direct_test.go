@@ -68,7 +68,7 @@ func walkDirectly(t *testing.T, sys model.System) *explorer.Report {
 func TestDirectWalksGetPromisedValuesAndAreNoEvidence(t *testing.T) {
 	ends := 0
 	r := walkDirectly(t, scribe{func() { ends++ }}.system(endsWithItsOwn))
-	if e := r.Effort; r.Verdict != explorer.Incomplete || ends == 0 || e.Spent < 1 || e.SampledMoves > 0 {
+	if e := r.Effort; r.Verdict != explorer.Incomplete || ends == 0 || e.Spent < 1 || e.SampledMoves == 0 || r.Properties[0].Tested > r.States {
 		t.Errorf("%s after %d full logs, with %+v", r.Verdict, ends, e)
 	}
 }
@@ -154,13 +154,13 @@ func TestDirectWalksGoOnWithLittleMemory(t *testing.T) {
 	}
 }
 
-func TestTheSearchWithoutFaultsFindsTheTenMovesOfTheQueue(t *testing.T) {
+func TestDirectWalksFindTheTenMovesOfTheQueue(t *testing.T) {
 	longtest.Require(t)
 	sys, err := queue.Algorithm.System(model.Config{Params: map[string]int{"fix": 2}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := spend(t, sys, explorer.Options{}, int64(effort.Unit), only(schedule.WithoutFaults))
+	r := spend(t, sys, explorer.Options{}, int64(effort.Unit), only(schedule.DirectWalks))
 	if r.Violation == nil || r.Violation.Moves != 10 {
 		t.Errorf("the violation is %+v", r.Violation)
 	}

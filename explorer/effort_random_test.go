@@ -25,7 +25,7 @@ func TestRandomEfforts(t *testing.T) {
 	t.Logf("%d properties were proved on a set; %d violations were found by a hunt, %d on a set and %d in a smaller setting; %d there changed no verdict",
 		c.proved.Load(), c.hunted.Load(), c.onSet.Load(), c.inSmaller.Load(), c.onlyInSmaller.Load())
 	t.Logf("%d proofs had a caveat", c.withCaveats.Load())
-	if n >= 1000 && !weakHash && min(c.proved.Load(), c.withCaveats.Load(), c.hunted.Load(), c.walked.Load(), c.faultless.Load(), c.onSet.Load(), c.inSmaller.Load()) == 0 {
+	if n >= 1000 && !weakHash && min(c.proved.Load(), c.withCaveats.Load(), c.hunted.Load(), c.walked.Load(), c.onSet.Load(), c.inSmaller.Load()) == 0 {
 		t.Error("that is too few to show much")
 	}
 	// These settings have only lower budgets, so each of their violations is one of the system.
@@ -52,7 +52,7 @@ func looksForAStranger(seed uint64) model.Property {
 }
 
 // effortClaims counts what the steps have claimed.
-type effortClaims struct{ proved, withCaveats, hunted, walked, faultless, onSet, inSmaller, onlyInSmaller atomic.Int64 }
+type effortClaims struct{ proved, withCaveats, hunted, walked, onSet, inSmaller, onlyInSmaller atomic.Int64 }
 
 func (c *effortClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 	sys, small := drawAny(seed)
@@ -76,7 +76,7 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 	}
 	want, verdict := verdictsOf(sys)
 	happens := reference(sys).Activities
-	for _, step := range []schedule.Kind{schedule.Hunting, schedule.DirectWalks, schedule.WithoutFaults, schedule.SymbolicSearch, schedule.Skipping, schedule.InOrder, schedule.Sweep, schedule.OnSet, schedule.SmallerSearch, schedule.BreadthFirst} {
+	for _, step := range []schedule.Kind{schedule.Hunting, schedule.DirectWalks, schedule.SymbolicSearch, schedule.Skipping, schedule.InOrder, schedule.Sweep, schedule.OnSet, schedule.SmallerSearch, schedule.BreadthFirst} {
 		o := explorer.Options{Seed: seed}
 		work := int64(littleWork)
 		switch step {
@@ -183,7 +183,7 @@ func (c *effortClaims) count(step schedule.Kind, r *explorer.Report) {
 		map[schedule.Kind]*atomic.Int64{
 			schedule.Hunting: &c.hunted, schedule.SymbolicSearch: &c.onSet, schedule.Skipping: &c.onSet, schedule.InOrder: &c.onSet,
 			schedule.Sweep: &c.onSet, schedule.OnSet: &c.onSet, schedule.SmallerSearch: &c.inSmaller,
-			schedule.DirectWalks: &c.walked, schedule.WithoutFaults: &c.faultless,
+			schedule.DirectWalks: &c.walked,
 		}[step].Add(1)
 	} else if slices.ContainsFunc(r.Effort.Smaller, func(s explorer.SmallerSetting) bool { return len(s.Violated) > 0 }) {
 		c.onlyInSmaller.Add(1)

@@ -49,11 +49,11 @@ var errServed = errors.New("this process has only made rounds for its parent")
 // planRounds gives the work beyond the first effort to the rounds of a shard.
 func (x *spender) planRounds(shard Shard) {
 	o := x.opts
+	isConcurrent := o.Workers > 1 && x.asked.Sys.Caller.PermitsOtherCallers(x.question.Properties)
 	x.deep = &deepSearch{shard: shard, plan: rounds.Plan{
 		First: max(0, shard.Number-1), Stride: max(1, shard.Of), End: (o.Effort - 1) * int(schedule.Round),
-		Workers: o.Workers, IsConcurrent: x.question.Spare > 0, MaxMemory: o.MaxMemory, Show: x.showRounds,
+		Workers: o.Workers, IsConcurrent: isConcurrent, MaxMemory: o.MaxMemory, Show: x.showRounds,
 	}}
-	x.question.Spare = 0
 }
 
 // spendInRounds is spend for AimAtDeepBugs.

@@ -20,12 +20,21 @@ func MessageLabel(body any) string {
 // MessageKind returns the kind of a message body: the result of its method Kind, the type of a
 // generated protobuf message, or the name of its Go type.
 func MessageKind(body any) string {
-	kind, _ := describe(body)
+	kind, _ := describeByType(version.Own(body))
 	return kind
 }
 
 func describe(body any) (kind, detail string) {
 	body = version.Own(body)
+	kind, detail = describeByType(body)
+	if d, ok := body.(Detailer); ok {
+		detail = d.Detail()
+	}
+	return kind, detail
+}
+
+// describeByType is describe without the method Detail, which can be slow.
+func describeByType(body any) (kind, detail string) {
 	if k, ok := body.(Kinder); ok {
 		kind = k.Kind()
 	} else if m, ok := body.(protoMessage); ok {
@@ -39,9 +48,6 @@ func describe(body any) (kind, detail string) {
 		}
 	} else {
 		kind = "nil"
-	}
-	if d, ok := body.(Detailer); ok {
-		detail = d.Detail()
 	}
 	return kind, detail
 }

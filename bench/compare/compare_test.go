@@ -48,7 +48,7 @@ func TestCheckers(t *testing.T) {
 			t.Skipf("%s is not installed", strings.Join(missing, " and "))
 		}
 		work := filepath.Dir(command)
-		if err := commands(t.Context(), ".", []string{"go", "build", "-o", work, "./compare/dining"}); err != nil {
+		if err := commands(t.Context(), ".", []string{"go", "-C", "compare", "build", "-o", work, "./dining"}); err != nil {
 			t.Fatal(err)
 		}
 		paxos := protocol{name: "Paxos", command: []string{"caulk", "explore", "paxossynod"}, model: model{"Synod", "MaxB", 3}}

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/agent/direct"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
@@ -136,7 +135,7 @@ func (c *checker) gapsOfRuns() []string {
 		lines = append(lines, c.coverage.unjudgedLine())
 	}
 	if c.coverage.isCut {
-		lines = append(lines, fmt.Sprintf("no run has more than %d moves: to reach what comes later, lower the model's counts", direct.Longest))
+		lines = append(lines, fmt.Sprintf("no run has more than %d moves: to reach what comes later, lower the model's counts", longestRun))
 	}
 	if c.coverage.isGrowing {
 		lines = append(lines, "the last runs still had new transitions: for more, raise Options.Effort")

@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/agent/direct"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -40,7 +39,7 @@ func (s *sampler) pad(m model.Move) {
 		if p.rng.IntN(4) == 0 {
 			burst += p.rng.IntN(p.longestBurst)
 		}
-		for range min(burst, direct.Longest-len(s.run.moves)) {
+		for range min(burst, longestRun-len(s.run.moves)) {
 			s.add(m)
 		}
 		m = p.idle[p.rng.IntN(len(p.idle))]

@@ -15,6 +15,9 @@ const (
 	patience   = 30_000    // calls without anything new, besides as many as came before
 )
 
+// longestRun is the most moves of a walk.
+const longestRun = 200
+
 // After so many calls without a new transition, these count as rare.
 const lull = 5_000
 
@@ -84,7 +87,7 @@ func (s *sampler) walk() {
 	for _, id := range s.agents {
 		s.parts[id] = &part{sequence: s.begin(id, w.Start)}
 	}
-	for w.Status == direct.Walking && s.err == nil {
+	for w.Status == direct.Walking && len(w.Moves) < longestRun && s.err == nil {
 		w.Step()
 		s.catchUp()
 		if s.goesInCircles() && w.Status == direct.Walking {
@@ -92,8 +95,9 @@ func (s *sampler) walk() {
 		}
 	}
 	s.catchUp()
-	if len(w.Moves) >= direct.Longest && s.repeats == 0 {
-		s.coverage.isCut = true
+	if len(w.Moves) >= longestRun && w.Status == direct.Walking {
+		w.Status = direct.Ended
+		s.coverage.isCut = s.coverage.isCut || s.repeats == 0
 	}
 	s.work += w.Usage.Calls + 1
 	w.Usage = direct.Usage{}

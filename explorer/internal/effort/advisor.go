@@ -114,7 +114,7 @@ func (a advisor) memoryOf(f smaller.Forecast) float64 {
 	e := a.effort
 	var held int64
 	for _, t := range e.turns {
-		if t.Kind != schedule.Hunting { // how far one has got in the background depends on the workers
+		if t.Kind != schedule.Hunting { // each hunt has its own table, so their memory does not grow with the work
 			held += t.memory
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/schedule"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/agent/direct"
 )
 
@@ -11,8 +12,8 @@ import (
 // whose observer depends on the order in which a handler has sent to different agents.
 const mostProposals = 3
 
-// walkDirectly is the strategy that makes the walks of package direct. It adds no finding but a
-// violation that a search has repeated.
+// walkDirectly is the strategy that makes the walks of package direct. It adds no finding but the
+// size of its sample, and a violation that a search has repeated.
 func (e *Effort) walkDirectly(t *Turn) error {
 	if !direct.CanWalk(e.System) {
 		return nil
@@ -39,7 +40,7 @@ func (e *Effort) walkDirectly(t *Turn) error {
 }
 
 // propose walks until it has a proposal, or returns nil. If a walker ends for lack of memory, another
-// follows, with a smaller memo or with none.
+// follows, with a smaller archive, and a smaller memo or none.
 func (e *Effort) propose(t *Turn, seed uint64, memoBytes *int) (proposal *hunt.Proposal, _ error) {
 	const leastMemo = 1 << 20 // a smaller one would save few calls
 	task := Task{System: e.System, Properties: e.Properties, Seed: seed}
@@ -52,8 +53,12 @@ func (e *Effort) propose(t *Turn, seed uint64, memoBytes *int) (proposal *hunt.P
 	task.GivesUp = func(s *search.Search) bool { return (hunts != nil && hunts.IsOver) || e.yieldsToFairRuns(s) }
 	for {
 		s, err := t.Search(task)
-		if err != nil || s.Cut == nil || s.Cut.Name != search.OutOfMemory {
-			return proposal, err
+		if err != nil {
+			return nil, err
+		}
+		e.add(verdict.Findings{Sample: verdict.Sample{Moves: s.Transitions, Deepest: s.Deepest}})
+		if s.Cut == nil || s.Cut.Name != search.OutOfMemory {
+			return proposal, nil
 		}
 		// Without a memo, a new walker is worthwhile only if it has room to get somewhere.
 		if *memoBytes == 0 && s.Work() < e.HeadStart {

@@ -32,6 +32,5 @@ func Strategies() []Strategy {
 		{Kind: schedule.OnSet, Run: (*Effort).proveExplicitly},
 		{Kind: schedule.SmallerSearch, Run: (*Effort).searchSmaller},
 		{Kind: schedule.DirectWalks, Run: (*Effort).walkDirectly},
-		{Kind: schedule.WithoutFaults, Run: (*Effort).searchWithoutFaults},
 	}
 }

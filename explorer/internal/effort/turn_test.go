@@ -165,7 +165,6 @@ func TestASearchThatMakesRoomIsNotDropped(t *testing.T) {
 	})
 }
 
-// A hunt in the background needs no work to stop, so that work would depend on the workers.
 func TestTheWorkOfStoppingIsNotSpent(t *testing.T) {
 	slowToStop := Strategy{Kind: light, Run: func(e *Effort, t *Turn) error {
 		defer t.count(testUnit)

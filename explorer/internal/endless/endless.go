@@ -63,7 +63,7 @@ func (c *Continuation) start() {
 	isSweep := func(s effort.Strategy) bool { return s.Kind == schedule.Sweep }
 	c.sweep = new(q.Strategies[slices.IndexFunc(q.Strategies, isSweep)])
 	// The messages pile up for these strategies as they do for the search, even if they are skipped.
-	inVain := []schedule.Kind{schedule.BreadthFirst, schedule.WithoutFaults, schedule.InOrder, schedule.Skipping}
+	inVain := []schedule.Kind{schedule.BreadthFirst, schedule.InOrder, schedule.Skipping}
 	inVain = append(inVain, schedule.DirectWalks) // they keep each copy of a message by itself
 	q.Strategies = slices.DeleteFunc(q.Strategies, func(s effort.Strategy) bool { return slices.Contains(inVain, s.Kind) || isSweep(s) })
 	c.effort = x.Begin(q)

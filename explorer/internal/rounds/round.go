@@ -87,15 +87,12 @@ func (m maker) sample(ctx context.Context, j job, sampler schedule.Sampler, work
 	task.Seed = (m.Seed+beyondEfforts)<<22 + uint64(j.Number)
 	var proposal *hunt.Proposal
 	task.Explore = func(s *search.Search) (err error) {
-		switch {
-		case sampler == schedule.ByWalks && direct.CanWalk(m.System):
+		if sampler == schedule.ByWalks && direct.CanWalk(m.System) {
 			r.finder = schedule.DirectWalks.String()
 			proposal, err = hunt.Propose(s, hunt.MostMemoBytes)
-		case sampler == schedule.ByWidth:
-			r.finder, err = schedule.WithoutFaults.String(), hunt.Width(s)
-		default:
-			r.finder, err = hunt.Hunt(s, hunt.Options{Shift: m.Shift, OnlyRuns: sampler == schedule.ByFairRuns})
+			return err
 		}
+		r.finder, err = hunt.Hunt(s, hunt.Options{Shift: m.Shift, OnlyRuns: sampler == schedule.ByFairRuns})
 		return err
 	}
 	r.add(m.Apart(ctx, task))
@@ -117,8 +114,7 @@ func (r *result) add(s *search.Search, err error) {
 	}
 	r.Violated = s.Violated()
 	sample := verdict.SampleOf(s)
-	// Direct walks count only their states.
-	r.Covered.add(Covered{Work: s.Work(), Moves: max(sample.Moves, s.States), Deepest: sample.Deepest, Runs: sample.Runs})
+	r.Covered.add(Covered{Work: s.Work(), Moves: sample.Moves, Deepest: sample.Deepest, Runs: sample.Runs})
 	for _, p := range s.Checker.Properties {
 		if p.Stall != nil {
 			r.Stalls = append(r.Stalls, p.Name)

@@ -75,15 +75,10 @@ func (s *Schedule) LeastSample() Phase {
 // violation in a large system. A proof in a smaller setting cannot replace them: a wrong fix can fail
 // only in a larger one.
 func (s *Schedule) SampleOfFix() (phases []Phase) {
-	for _, share := range []struct {
-		kind Kind
-		work cost.Work
-	}{{DirectWalks, s.Work * 2 / 5}, {WithoutFaults, s.Work / 5}} {
-		if a := s.find(share.kind); a != nil {
-			p := alone(a, share.work)
-			p.IsSample = true
-			phases = append(phases, p)
-		}
+	if walks := s.find(DirectWalks); walks != nil {
+		p := alone(walks, s.Work*3/5)
+		p.IsSample = true
+		phases = append(phases, p)
 	}
 	return append(phases, s.enoughHunts(s.Work))
 }

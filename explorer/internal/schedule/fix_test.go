@@ -113,7 +113,7 @@ func TestTheFaultsComeBackBeforeTheWholeProof(t *testing.T) {
 }
 
 func TestTheSamplersOfAFixGetTheirAmounts(t *testing.T) {
-	s := simulateFix(Hunting, DirectWalks, WithoutFaults)
+	s := simulateFix(Hunting, DirectWalks)
 	s.run(alone(s.find(SmallerFixes), s.Limit)) // the proofs must not cost the sample
 	s.run(alone(s.find(Hunting), 100*slice))    // an earlier sample counts
 	for _, p := range s.SampleOfFix() {
@@ -122,7 +122,7 @@ func TestTheSamplersOfAFixGetTheirAmounts(t *testing.T) {
 		}
 		s.run(p)
 	}
-	wantSlices(t, "in all", s.slices(), map[Kind]int{SmallerFixes: 3000, Hunting: 667, DirectWalks: 400, WithoutFaults: 200}, 1)
+	wantSlices(t, "in all", s.slices(), map[Kind]int{SmallerFixes: 3000, Hunting: 667, DirectWalks: 600}, 1)
 }
 
 func TestTheLastProofIgnoresTheForecast(t *testing.T) {

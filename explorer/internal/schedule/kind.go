@@ -9,7 +9,6 @@ const (
 	Hunting
 	LongWalks
 	DirectWalks
-	WithoutFaults
 	SymbolicSearch
 	Skipping
 	InOrder
@@ -28,7 +27,7 @@ func (k Kind) String() string {
 		BreadthFirst: "breadth first", Hunting: "hunting", LongWalks: "long walks", SymbolicSearch: "symbolic search",
 		Skipping: "skipping messages", InOrder: "symbolic search in order", Sweep: "sweep", OnSet: "on a set",
 		SmallerSearch: "smaller settings", OtherTwin: "a path of the other twin", SmallerFailures: "the bug in smaller settings",
-		SmallerFixes: "smaller settings", DirectWalks: "direct walks", WithoutFaults: "without faults",
+		SmallerFixes: "smaller settings", DirectWalks: "direct walks",
 	}[k]
 }
 
@@ -41,7 +40,7 @@ func (k Kind) isSlowDiagram() bool { return k == Skipping || k == InOrder }
 
 // samples reports whether the strategy is a sampler: it looks for a violation on some paths of the
 // system of its effort.
-func (k Kind) samples() bool { return k >= Hunting && k <= WithoutFaults }
+func (k Kind) samples() bool { return k >= Hunting && k <= DirectWalks }
 
 // Variant tells the symbolic searches of an effort apart.
 type Variant int

@@ -13,7 +13,6 @@ type Sampler int
 const (
 	ByWalks Sampler = iota // direct ones
 	ByHunt
-	ByWidth
 	ByFairRuns
 )
 
@@ -22,7 +21,7 @@ const (
 // fair runs can judge liveness, so with such properties, they get every second round. Without others,
 // they get all but the few that look for a panic.
 func SamplerOfRound(n int, hasSafety, hasLiveness bool) Sampler {
-	cycle := [...]Sampler{ByWalks, ByWalks, ByWalks, ByHunt, ByWalks, ByWalks, ByWidth}
+	cycle := [...]Sampler{ByWalks, ByWalks, ByWalks, ByHunt, ByWalks, ByWalks, ByWalks}
 	period := 1
 	switch {
 	case hasLiveness && hasSafety:

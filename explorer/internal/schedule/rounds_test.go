@@ -12,10 +12,10 @@ func TestSamplerOfRound(t *testing.T) {
 		first                  Sampler
 		want                   map[Sampler]int
 	}{
-		{false, false, ByWalks, map[Sampler]int{ByWalks: 40, ByHunt: 8, ByWidth: 8}},
-		{true, false, ByWalks, map[Sampler]int{ByWalks: 40, ByHunt: 8, ByWidth: 8}},
-		{true, true, ByFairRuns, map[Sampler]int{ByFairRuns: 28, ByWalks: 20, ByHunt: 4, ByWidth: 4}},
-		{false, true, ByFairRuns, map[Sampler]int{ByFairRuns: 49, ByWalks: 5, ByHunt: 1, ByWidth: 1}},
+		{false, false, ByWalks, map[Sampler]int{ByWalks: 48, ByHunt: 8}},
+		{true, false, ByWalks, map[Sampler]int{ByWalks: 48, ByHunt: 8}},
+		{true, true, ByFairRuns, map[Sampler]int{ByFairRuns: 28, ByWalks: 24, ByHunt: 4}},
+		{false, true, ByFairRuns, map[Sampler]int{ByFairRuns: 49, ByWalks: 6, ByHunt: 1}},
 	} {
 		got := map[Sampler]int{}
 		for n := range rounds {

@@ -153,12 +153,12 @@ type Smaller struct {
 	ShowsBug bool // the system is a fixed twin, and its broken twin fails here
 }
 
-// Sample describes the hunts in the system.
+// Sample describes the work of the samplers in the system.
 type Sample struct {
 	Moves   int64
 	Deepest int
 
-	// Walks is the number of walks that have begun at a start. Reaching contains, by sometimes property, how many have reached it.
+	// Walks is the number of the hunts' walks that have begun at a start. Reaching contains, by sometimes property, how many have reached it.
 	Walks    int64
 	Reaching map[string]int64
 

@@ -18,17 +18,30 @@ func (r *rules) hasEnd(l link) bool { return r.hasEnds && l.from != l.to }
 // behind returns the number of breaks that the receiver of a link has not noticed.
 func (s *state) behind(l link) (marks int) {
 	for _, marked := range s.marks {
-		if marked == l {
+		if marked.link == l {
 			marks++
 		}
 	}
 	return marks
 }
 
+// firstMarkOf returns the index of the oldest mark of a link, or -1.
+func (s *state) firstMarkOf(l link) int {
+	return slices.IndexFunc(s.marks, func(m mark) bool { return m.link == l })
+}
+
+// firstBreakOf returns the move that has made that mark, or 0.
+func (s *state) firstBreakOf(l link) position {
+	if i := s.firstMarkOf(l); i >= 0 {
+		return s.marks[i].madeAt
+	}
+	return 0
+}
+
 // lateEnds yields each link with a mark once.
 func (s *state) lateEnds(yield func(link) bool) {
-	for i, l := range s.marks {
-		if slices.Index(s.marks, l) == i && !yield(l) {
+	for i, m := range s.marks {
+		if s.firstMarkOf(m.link) == i && !yield(m.link) {
 			return
 		}
 	}
@@ -78,7 +91,7 @@ func (w *Walker) listLateEnds() {
 	for l := range w.now.lateEnds {
 		e := w.endOf(l)
 		for _, signal := range [...]connection.Signal{connection.Notice, connection.Leave, connection.Skip, connection.Drain} {
-			from := source{kind: model.Reconnect, signal: signal, link: l, message: noMessage, pace: usual * w.paceOf(l)}
+			from := source{kind: model.Reconnect, signal: signal, link: l, message: noMessage}
 			if signal == connection.Notice {
 				from.kind = model.Notice
 			}
@@ -101,7 +114,7 @@ func (w *Walker) signalsOf(l link) []connection.Signal {
 
 // holdsTimers reports whether timers that expire last wait for a message behind a break.
 func (w *Walker) holdsTimers() bool {
-	return slices.ContainsFunc(w.now.marks, func(l link) bool { return w.endOf(l).HoldsTimers(w.sys.Node(l.to).CanRefuse()) })
+	return slices.ContainsFunc(w.now.marks, func(m mark) bool { return w.endOf(m.link).HoldsTimers(w.sys.Node(m.to).CanRefuse()) })
 }
 
 // changeConnections applies a move to the connections.
@@ -113,7 +126,7 @@ func (w *Walker) changeConnections(m *model.Move) {
 	for _, agent := range w.ids {
 		for _, peer := range w.ids {
 			if change := tcp.ChangeOf(move, agent, peer); peer != agent && change != (tcp.Change{}) {
-				w.tcp.Apply(change, w.sidesOf(link{peer, agent}), inbox{&w.now, link{peer, agent}})
+				w.tcp.Apply(change, w.sidesOf(link{peer, agent}), inbox{&w.now, link{peer, agent}, position(len(w.Moves))})
 			}
 		}
 	}
@@ -123,21 +136,22 @@ func (w *Walker) changeConnections(m *model.Move) {
 type inbox struct {
 	s *state
 	link
+	now position
 }
 
 func (in inbox) Behind() int { return in.s.behind(in.link) }
-func (in inbox) Mark()       { in.s.marks = append(in.s.marks, in.link) }
+func (in inbox) Mark()       { in.s.marks = append(in.s.marks, mark{in.link, in.now}) }
 func (in inbox) Drain()      { in.lose(0) }
 func (in inbox) Sever()      { in.lose(in.Behind()) }
 
 func (in inbox) Clear() {
 	in.s.lose(func(l link) bool { return l == in.link })
-	in.s.marks = slices.DeleteFunc(in.s.marks, func(l link) bool { return l == in.link })
+	in.s.marks = slices.DeleteFunc(in.s.marks, func(m mark) bool { return m.link == in.link })
 }
 
 func (in inbox) Leave() {
 	in.Drain()
-	first := slices.Index(in.s.marks, in.link)
+	first := in.s.firstMarkOf(in.link)
 	in.s.marks = slices.Delete(in.s.marks, first, first+1)
 	for i := range in.s.network {
 		if m := &in.s.network[i]; m.link == in.link {

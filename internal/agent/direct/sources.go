@@ -15,7 +15,6 @@ type source struct {
 	link                      // its receiver makes the move
 	message int               // an index into the network, or noMessage
 	index   int               // of an action or a cut
-	pace    pace
 }
 
 const noMessage = -1
@@ -35,116 +34,101 @@ func (i *idleness) wakeAll() {
 	}
 }
 
-// makeOwnMove makes a move that is no fault, if there is one. Each source is as likely as its pace.
-func (w *Walker) makeOwnMove() (hasMoved bool) {
-	w.listOwn()
-	for len(w.sources) > 0 {
-		from := w.takeSource()
-		hasMoved = w.try(&from)
-		if hasMoved {
-			return true
-		}
-		epoch := w.idleness.epochs[from.to-1]
-		switch {
-		case from.kind == model.Act:
-			w.idleness.ofActions[from.index] = epoch
-		case from.message != noMessage:
-			w.now.network[from.message].idleIn = epoch
-		}
-		if w.sys.TimersLast { // the timers may have waited for this message
-			w.listOwn()
-		}
+// markIdle notes that a source has had no move.
+func (w *Walker) markIdle(from *source) {
+	epoch := w.idleness.epochs[from.to-1]
+	switch {
+	case from.kind == model.Act:
+		w.idleness.ofActions[from.index] = epoch
+	case from.message != noMessage && !from.kind.Fault():
+		w.now.network[from.message].idleIn = epoch
 	}
-	return false
 }
 
-// takeSource removes a random one from the list.
-func (w *Walker) takeSource() source {
-	w.Usage.Sources += len(w.sources)
-	var total pace
-	for i := range w.sources {
-		total += w.sources[i].pace
-	}
-	rest, i := pace(w.rng.Int64N(int64(total))), 0
-	for ; rest >= w.sources[i].pace; i++ {
-		rest -= w.sources[i].pace
-	}
-	taken, last := w.sources[i], len(w.sources)-1
-	w.sources[i] = w.sources[last]
-	w.sources = w.sources[:last]
-	return taken
-}
-
-// listOwn lists the sources of the moves that are no faults, unless they are idle.
-func (w *Walker) listOwn() {
-	s := &w.now
-	w.sources = w.sources[:0]
+// listMessages lists the arrivals of some messages, unless they are idle.
+func (w *Walker) listMessages(isWanted func(*posted) bool) {
 	for i := range w.heads {
-		m := &s.network[i]
-		if kind, canArrive := w.arrivalOf(m); canArrive {
-			w.sources = append(w.sources, source{kind: kind, link: m.link, message: i, pace: m.pace * w.paceOf(m.link)})
+		if !isWanted(&w.now.network[i]) {
+			continue
+		}
+		if from, canArrive := w.arrivalOf(i); canArrive {
+			w.sources = append(w.sources, from)
 		}
 	}
-	w.listLateEnds()
-	mustWait := w.mustTimersWait()
-	hasTimers := !mustWait && s.left[model.Timeouts] != 0
-	w.Usage.Sources += len(w.actions)
-	for i := range w.actions {
-		a := &w.actions[i]
-		isIdle := w.idleness.ofActions[i] == w.idleness.epochs[a.agent-1]
-		isEarly := a.Ticks > 0 && s.elapsed[i] < a.Ticks
+}
+
+// listActions lists some actions, unless they are idle or have to wait.
+func (w *Walker) listActions(actions []action, isWanted func(*action) bool) {
+	s := &w.now
+	hasTimers := s.left[model.Timeouts] != 0 && !w.mustTimersWait()
+	w.Usage.Sources += len(actions)
+	for i := range actions {
+		a := &actions[i]
+		isIdle := w.idleness.ofActions[a.number] == w.idleness.epochs[a.agent-1]
+		isEarly := a.Ticks > 0 && s.elapsed[a.number] < a.Ticks
 		isAllowed := a.Kind != model.Timer || hasTimers
-		if !isIdle && !isEarly && isAllowed && s.runs(a.agent) {
-			w.addSource(model.Act, a.agent, i, w.variant.ofActions[i])
+		if !isIdle && !isEarly && isAllowed && s.runs(a.agent) && isWanted(a) {
+			w.addSource(model.Act, a.agent, a.number)
 		}
 	}
+}
+
+func (w *Walker) listTick() {
+	if w.canTick() && !w.mustTimersWait() {
+		w.addSource(model.Tick, 1, 0)
+	}
+}
+
+// listRecoveries lists the sources by which an agent or an end of a connection goes on after a fault.
+func (w *Walker) listRecoveries() {
+	w.listLateEnds()
 	for _, id := range w.ids {
-		if s.locals[id-1].isDown {
-			w.addSource(model.Recover, id, 0, w.variant.ofRecovery)
+		if w.now.locals[id-1].isDown {
+			w.addSource(model.Recover, id, 0)
 		}
-	}
-	if !mustWait && w.canTick() {
-		w.addSource(model.Tick, 1, 0, w.variant.ofTicks)
-	}
-	if w.variant.isPlain {
-		w.balance()
 	}
 }
 
 // addSource lists a source without a message.
-func (w *Walker) addSource(k model.MoveKind, id model.ID, index int, p pace) {
-	w.sources = append(w.sources, source{kind: k, link: link{id, id}, message: noMessage, index: index, pace: p})
+func (w *Walker) addSource(k model.MoveKind, id model.ID, index int) {
+	w.sources = append(w.sources, source{kind: k, link: link{id, id}, message: noMessage, index: index})
 }
 
 // heads yields the index of each message that can have moves: it is not behind another in a queue,
 // a cut or a break.
 func (w *Walker) heads(yield func(int) bool) {
 	w.Usage.Sources += len(w.now.network)
-	isOrdered := w.sys.Network.Ordered()
 	clear(w.hasHead)
 	for i := range w.now.network {
-		l := w.now.network[i].link
-		isBehind := isOrdered && w.hasHead[w.indexOf(l)]
-		w.hasHead[w.indexOf(l)] = true
-		if isBehind || w.now.network[i].marks > 0 || !w.hasEnds && w.isSevered(l) {
-			continue
-		}
-		if !yield(i) {
+		m := &w.now.network[i]
+		isBehind := w.isOrdered && w.hasHead[w.indexOf(m.link)]
+		w.hasHead[w.indexOf(m.link)] = true
+		if !isBehind && !w.isBlocked(m) && !yield(i) {
 			return
 		}
 	}
 }
 
-// arrivalOf returns the kind of the move by which a message reaches its receiver, unless it is idle.
-func (w *Walker) arrivalOf(m *posted) (_ model.MoveKind, canArrive bool) {
+// isBlocked reports whether a message is behind a cut or a break.
+func (w *Walker) isBlocked(m *posted) bool { return m.marks > 0 || !w.hasEnds && w.isSevered(m.link) }
+
+// canArrive reports whether a message can reach its receiver once it is at the head of its queue, and is not idle.
+func (w *Walker) canArrive(m *posted) bool {
 	receiver := &w.now.locals[m.to-1]
-	switch {
-	case receiver.isCrashed || m.idleIn == w.idleness.epochs[m.to-1]:
-		return 0, false
-	case receiver.isDown:
-		return model.Miss, model.Miss.Concerns(w.sys, m.to)
+	if receiver.isCrashed || m.idleIn == w.idleness.epochs[m.to-1] || w.isBlocked(m) {
+		return false
 	}
-	return model.Deliver, true
+	return !receiver.isDown || model.Miss.Concerns(w.sys, m.to)
+}
+
+// arrivalOf returns the source by which the message with an index reaches its receiver.
+func (w *Walker) arrivalOf(message int) (_ source, canArrive bool) {
+	m := &w.now.network[message]
+	from := source{kind: model.Deliver, link: m.link, message: message}
+	if w.now.locals[m.to-1].isDown {
+		from.kind = model.Miss
+	}
+	return from, w.canArrive(m)
 }
 
 // mustTimersWait reports whether timers expire last, and a message may still have an effect.
@@ -153,28 +137,11 @@ func (w *Walker) mustTimersWait() bool {
 		return false
 	}
 	for i := range w.heads {
-		if _, canArrive := w.arrivalOf(&w.now.network[i]); canArrive {
+		if w.canArrive(&w.now.network[i]) {
 			return true
 		}
 	}
 	return w.holdsTimers()
-}
-
-// makeFault tries one source of each kind of fault, until one has a move.
-func (w *Walker) makeFault() (hasMoved bool) {
-	w.rng.Shuffle(len(w.faults), func(i, j int) { w.faults[i], w.faults[j] = w.faults[j], w.faults[i] })
-	for _, k := range w.faults {
-		w.listFaults(k, w.drawSignal)
-		if len(w.sources) == 0 {
-			continue
-		}
-		from := w.takeSource()
-		hasMoved = w.try(&from)
-		if hasMoved {
-			return true
-		}
-	}
-	return false
 }
 
 // listFaults lists the sources of a kind of fault. addSignals adds the sources that have a connection
@@ -187,16 +154,16 @@ func (w *Walker) listFaults(k model.MoveKind, addSignals func(model.MoveKind)) {
 		return
 	case k.OfMessage():
 		for i := range w.heads {
-			w.sources = append(w.sources, source{kind: k, link: w.now.network[i].link, message: i, pace: usual})
+			w.sources = append(w.sources, source{kind: k, link: w.now.network[i].link, message: i})
 		}
 		addSignals(k)
 	case k.IsAction():
 		for i := range w.actions {
-			w.addSource(k, w.actions[i].agent, i, usual)
+			w.addSource(k, w.actions[i].agent, i)
 		}
 	default:
 		for _, id := range w.ids {
-			w.addSource(k, id, 0, usual)
+			w.addSource(k, id, 0)
 		}
 	}
 	w.sources = slices.DeleteFunc(w.sources, func(from source) bool { return !k.Concerns(w.sys, from.to) || !w.permits(from) })
@@ -209,7 +176,7 @@ func (w *Walker) listCuts(k model.MoveKind) {
 			isPossible = !isPossible && w.now.left[model.Partitions] > 0
 		}
 		if isPossible {
-			w.addSource(k, 1, i, usual)
+			w.addSource(k, 1, i)
 		}
 	}
 }
@@ -221,15 +188,18 @@ func (w *Walker) drawSignal(k model.MoveKind) {
 		return
 	}
 	l := link{oneOf(w, w.ids...), oneOf(w, w.watchers...)}
-	signals := w.signalsOf(l)
-	switch {
-	case len(signals) == 1:
-		w.addSignal(k, l, signals[0])
-	case len(signals) > 1:
+	if signals := w.signalsOf(l); len(signals) > 0 {
 		w.addSignal(k, l, oneOf(w, signals...))
 	}
 }
 
+// addSignals lists each source that drawSignal can draw for a link.
+func (w *Walker) addSignals(k model.MoveKind, l link) {
+	for _, s := range w.signalsOf(l) {
+		w.addSignal(k, l, s)
+	}
+}
+
 func (w *Walker) addSignal(k model.MoveKind, l link, s connection.Signal) {
-	w.sources = append(w.sources, source{kind: k, signal: s, link: l, message: noMessage, pace: usual})
+	w.sources = append(w.sources, source{kind: k, signal: s, link: l, message: noMessage})
 }

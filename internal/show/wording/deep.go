@@ -2,7 +2,6 @@ package wording
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/show/knob"
@@ -33,8 +32,6 @@ func stepToDeepBugs(r *explorer.Report, reader Reader) string {
 		return ""
 	case reader.IsShort:
 		return step
-	case strings.HasPrefix(toProof, noHope), strings.HasPrefix(toProof, noForecast): // these do not name their purpose
-		return step + "; for a proof, " + toProof
 	case toProof != "":
 		return step + "; " + toProof
 	}
@@ -43,12 +40,12 @@ func stepToDeepBugs(r *explorer.Report, reader Reader) string {
 
 // prefersProof reports whether the step towards a proof is worth more than a search for deep bugs.
 // Endless growth is usually a mistake in the model. A forecast is of less use to a user who has asked
-// only for a search for bugs.
+// only for a search for bugs, and so is one for a smaller setting, which can lack what a bug needs.
 func prefersProof(e *explorer.Effort) bool {
 	if e.Remedy == nil {
 		return false
 	}
 	isEndless := e.Remedy.Growing != "" || e.Remedy.PilesUp
 	hasNoAim := e.Aim == ""
-	return isEndless || (hasNoAim && e.Remedy.Forecast != nil)
+	return isEndless || (hasNoAim && e.Remedy.Forecast != nil && e.Remedy.Lowered == nil)
 }

@@ -35,7 +35,7 @@ func TestStepToDeepBugs(t *testing.T) {
 		{"a deep test", whole(deep), inTest, "to search further, use another seed, or an effort of 64"},
 		{
 			"a remedy", whole(explorer.Effort{Amount: 1, Remedy: &explorer.Remedy{Lower: "agents"}}), Reader{},
-			deeper + "use --effort 16 --aim deep-bugs; for a proof, " + noForecast + "lower agents",
+			deeper + "use --effort 16 --aim deep-bugs; " + noForecast + "lower agents",
 		},
 		{"a proof is wanted", whole(explorer.Effort{Amount: 1, Aim: explorer.AimAtHolds.String()}), Reader{}, ""},
 		{"an early end", sampleEndedBy(explorer.BoundTime, quick), Reader{}, ""},

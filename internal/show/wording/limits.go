@@ -1,7 +1,9 @@
 package wording
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -20,9 +22,20 @@ func limits(r *explorer.Report, reader knob.Reader) (lines []string) {
 	}
 	if e := r.Effort; e != nil && r.Verdict == explorer.Incomplete {
 		lines = append(lines, fmt.Sprintf("searched: all paths of up to %s, and a sample of %s to a depth of %s%s",
-			plural(e.CompleteDepth, "move"), plural(e.SampledMoves, "move"), printable.Grouped(int64(e.SampledDepth)), rounds(r)+fairRuns(r)))
+			plural(e.CompleteDepth, "move"), plural(e.SampledMoves, "move"), printable.Grouped(int64(e.SampledDepth)), rounds(r)+fairRuns(r)+rarest(r)))
 	}
 	return lines
+}
+
+// rarest names the sometimes property that the fewest sampled walks have reached, or returns "".
+func rarest(r *explorer.Report) string {
+	reaching := r.Effort.WalksReaching
+	if len(reaching) == 0 {
+		return ""
+	}
+	name := slices.MinFunc(slices.Sorted(maps.Keys(reaching)), func(a, b string) int { return cmp.Compare(reaching[a], reaching[b]) })
+	return fmt.Sprintf("; the rarest sometimes property, %q, was reached by %s of %s from a start",
+		name, printable.Grouped(reaching[name]), plural(r.Effort.SampledWalks, "walk"))
 }
 
 func limit(r *explorer.Report, b explorer.Bound, reader knob.Reader) string {

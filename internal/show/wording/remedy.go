@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	noForecast = "caulk has no forecast, so more effort may or may not help: "
-	noHope     = "more effort will probably not help: "
+	noForecast = "for a proof, caulk has no forecast, so more effort may or may not help: "
+	noHope     = "for a proof, more effort will probably not help: "
 )
 
 // remedy returns the next step after an effort without a proof, or "" if it has no remedy.

@@ -17,27 +17,23 @@ import (
 type Copier struct {
 	plans   map[reflect.Type]*plan
 	depth   int
-	changes Changes // of the outermost value
-	writes  int     // to a copy
-	reforms int     // the writes whose effect code can see without changing the value
+	writes  int // to a copy
+	reforms int // the writes whose effect code can see without changing the value
 }
 
 // deepest ends the copy of a cyclic value before the stack overflows.
 const deepest = 100_000
 
-// Copy returns v in normal form, and how it differs from old. The value old is nil, or an
+// Copy returns v in normal form, and whether it differs from old. The value old is nil, or an
 // earlier result that nobody has modified.
 //
 // The result can share memory with old. With v, it shares only strings, the keys of maps, errors,
 // and the pointers whose targets are normal already: these can be constants, which code compares by
 // their addresses. Copy panics if v is cyclic.
-func (c *Copier) Copy(v, old any) (any, Changes) {
-	c.depth, c.changes = 0, 0
+func (c *Copier) Copy(v, old any) (_ any, differs bool) {
+	c.depth = 0
 	copied, isEqual := c.copyBoxed(v, old)
-	if isEqual {
-		return copied, 0
-	}
-	return copied, max(1, c.changes)
+	return copied, !isEqual
 }
 
 func (c *Copier) copyBoxed(v, old any) (_ any, isEqual bool) {
@@ -83,9 +79,6 @@ func (c *Copier) rewrite(p *plan, at, old unsafe.Pointer) (isEqual bool) {
 		}
 		isPartEqual := c.rewritePart(part, unsafe.Add(at, part.offset), was)
 		isEqual = isEqual && isPartEqual
-		if !isPartEqual && c.depth == 1 && old != nil {
-			c.changes |= changeOf(i, part, unsafe.Add(at, part.offset), was)
-		}
 	}
 	c.depth--
 	return isEqual

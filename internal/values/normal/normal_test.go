@@ -67,14 +67,17 @@ func TestACopyIsLikeADecodedValue(t *testing.T) {
 	for range 3000 {
 		v := vary(r, old.(tree), 3)
 		before := cloner.Exact(v)
-		got, changes := c.Copy(v, old)
+		got, differs := c.Copy(v, old)
 		decoded, err := codec.Copy(v)
 		if err != nil || !clone.AreAlike(got, decoded) || !clone.AreAlike(v, before) {
 			t.Fatalf("the copy of %#v is %#v; the error is %v", before, got, err)
 		}
-		_, ofDecoded := c.Copy(decoded, old)
-		if (changes == 0) != codec.Equal(v, old) || changes != ofDecoded {
-			t.Fatalf("from %#v to %#v, the changes are %b, and without shared memory %b", old, v, changes, ofDecoded)
+		unshared, decodedDiffers := c.Copy(decoded, old)
+		if differs == codec.Equal(v, old) || differs != decodedDiffers {
+			t.Fatalf("%#v differs from %#v: %v, and without shared memory: %v", v, old, differs, decodedDiffers)
+		}
+		if outline, want := c.Outline(got, old, nil, nil), c.Outline(unshared, old, nil, nil); outline != want {
+			t.Fatalf("from %#v to %#v, the outline is %v, and without shared memory %v", old, v, outline, want)
 		}
 		old = got
 	}
