@@ -71,9 +71,6 @@ func (e *Effort) searchSmaller(t *Turn) error {
 		if len(first) != len(fallback) && slices.ContainsFunc(e.Properties, lacksProof) {
 			starts = append(starts, smaller.Start{Setting: fallback, Rank: FallbackRank})
 		}
-		if ofBugs := e.Space.WithEachFault(e.Space.WithFeatures(first)); e.Aim != schedule.AtProof && !maps.Equal(ofBugs, first) {
-			starts = append(starts, smaller.Start{Setting: ofBugs, Rank: FallbackRank})
-		}
 		if atOnce, exists := e.Space.AtOnce(); exists {
 			starts = append(starts, smaller.Start{Setting: atOnce, Rank: FallbackRank})
 		}

@@ -33,14 +33,6 @@ func (s *Space) WithoutFaults(setting Setting) Setting {
 	return setting
 }
 
-// WithEachFault returns a setting in which each budget of faults that was lowered to 0 is 1.
-func (s *Space) WithEachFault(setting Setting) Setting {
-	for _, a := range s.lackingIn(setting) {
-		setting = a.with(setting, 1)
-	}
-	return setting
-}
-
 // LacksFeature reports whether a setting lowers a size to 0.
 func (s *Space) LacksFeature(setting Setting) bool {
 	return !maps.Equal(s.WithFeatures(setting), setting)
