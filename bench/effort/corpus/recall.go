@@ -21,9 +21,9 @@ import (
 // The rows "recall/" measure what an effort misses in designs that were written as production code,
 // and not to show a bug.
 //
-// Tune on the queue, isr, ledger and the natural models. The designs dataflow and locktxn are set aside:
-// whoever changes a search should not read them, and should run them only at the end. Their tests
-// show a path for each mistake, as those of ledger, chainlog and shardmove do.
+// Tune on the queue, isr, ledger, dataflow and the natural models. The design locktxn is set aside:
+// whoever changes a search should not read it, and should run it only at the end. Its test shows a
+// path for each mistake, as those of ledger, dataflow, chainlog and shardmove do.
 
 // mustFind makes one effort without an aim, and so without the threefold allowance. Package scenario
 // would search a second time after a miss.
