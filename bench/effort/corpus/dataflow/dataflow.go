@@ -1,8 +1,6 @@
 // Package dataflow models a stream processor with exactly-once output in the style of Apache Flink, with ten mistakes that a
 // parameter selects.
 //
-// The package is set aside to judge searches. Whoever tunes a search should not read it, nor its test.
-//
 // Two sources read words from a replayable input, and send each word to the worker that counts it. A coordinator takes
 // checkpoints, two at a time at most, with barriers that the workers align. A worker keeps its counts in immutable tables,
 // compacts them, and uploads only the tables that a file store lacks. The coordinator removes the files that are no longer
