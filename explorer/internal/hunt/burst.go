@@ -35,7 +35,7 @@ func (w *walker) planBurst() {
 func (w *walker) awaitBurst(m global.Move, step int) {
 	b := w.burst
 	for _, message := range m.Sent {
-		body := w.Sys.Messages[message].Body
+		body := w.messages()[message].Body
 		if b.calm == 0 || b.sent[body] {
 			continue
 		}

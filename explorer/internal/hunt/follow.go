@@ -81,7 +81,6 @@ func (h *hunter) continueFrom(path *trail, name string) error {
 }
 
 func (h *hunter) follow(p *position, script Script) error {
-	var spare global.State
 	for cues := h.cuesFor(script); h.visit(p); {
 		var all []global.Move
 		err := h.at(p, func() (err error) {
@@ -115,7 +114,7 @@ func (h *hunter) follow(p *position, script Script) error {
 			h.checkLasso(p, script)
 			break
 		}
-		h.advance(p, all[next], &spare)
+		h.advance(p, all[next])
 		if err := h.poll(); err != nil {
 			return err
 		}

@@ -20,6 +20,9 @@ type hunter struct {
 	starts []global.State // without duplicates
 	runs   *fairRuns      // nil if properties of infinite runs are not checked
 
+	hasEnds bool // a property must hold at the end
+	spare   global.State
+
 	calling *position // the state for which user code is being called, or nil
 	polls   int
 	hasHeld []bool // by property, in a state of the current walk; see surveyed
@@ -49,6 +52,7 @@ func run(s *search.Search, find func(h *hunter) error) error {
 	}
 	h := &hunter{Search: s, starts: starts, judge: newJudge(s), hasHeld: make([]bool, len(s.Checker.Properties))}
 	h.mover = &mover{s: s, judge: h.judge}
+	h.hasEnds = s.Checker.Any((*property.Property).ByEnd)
 	err = s.WithinLimits(local.Portion, func() error {
 		return s.Sys.Caller.Watched(func() error { return find(h) })
 	})
@@ -112,8 +116,9 @@ func (h *hunter) movesAt(p *position) (moves []global.Move, isTerminal bool, err
 	return moves, isTerminal, err
 }
 
-// advance makes a move, and evaluates the properties of moves. spare is a buffer.
-func (h *hunter) advance(p *position, m global.Move, spare *global.State) {
+// advance makes a move, and evaluates the properties of moves.
+func (h *hunter) advance(p *position, m global.Move) {
+	spare := &h.spare
 	spare.Set(p.State)
 	h.Made.Add(spare, m)
 	h.NoteMove(m)

@@ -80,12 +80,11 @@ func (t *trial) workToConfirm(l *lasso) search.Work {
 // isOpenAlong evaluates all properties on a path, and reports whether a search could make it.
 func (h *hunter) isOpenAlong(start int32, moves []global.Move) bool {
 	p := h.start(int(start))
-	var spare global.State
 	for _, m := range moves {
 		if !h.visit(p) {
 			return false
 		}
-		h.advance(p, m, &spare)
+		h.advance(p, m)
 	}
 	return h.visit(p) && !h.IsOver()
 }

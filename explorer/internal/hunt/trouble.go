@@ -64,7 +64,7 @@ func (w *walker) drawPlan() plan {
 		p.length = 400
 		p.span = 32
 		p.period = 12 * hop
-		if messages := w.Sys.Messages; len(messages) > 0 {
+		if messages := w.messages(); len(messages) > 0 {
 			p.kind = kindOf(&messages[r.IntN(len(messages))]) // so a kind is as likely as it is frequent
 		}
 	case split:
@@ -102,7 +102,7 @@ func (w *walker) drawPhase() phase {
 
 // someAgents returns a set that has each agent with the probability 1/oneIn.
 func (w *walker) someAgents(oneIn int) (set uint64) {
-	for a := range min(len(w.Sys.Agents), 64) {
+	for a := range min(w.agents, 64) {
 		if w.rng.IntN(oneIn) == 0 {
 			set |= 1 << a
 		}

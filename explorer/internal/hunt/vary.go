@@ -49,7 +49,6 @@ type varier struct {
 	casting  casting
 	queue    []deviation
 	mostLeft map[uint64]int // by the hash of a state and a cast, the most cues that a path has had left there
-	spare    global.State
 }
 
 // deviation is a way to go on from a path.
@@ -70,7 +69,7 @@ func (v *varier) play(d deviation) (*trail, error) {
 	p := v.positionAfter(d.from)
 	for {
 		if d.move.Effect != nil {
-			v.advance(p, d.move, &v.spare)
+			v.advance(p, d.move)
 		}
 		if !v.isNew(p, d) || !v.visit(p) {
 			return nil, v.poll()

@@ -81,7 +81,7 @@ func (a auction) scriptOfWin(t *testing.T) Script {
 				isOfLast := int(m.Agent) == a.servers+a.clients-1
 				return m.Action == action && (action == deliver || isOfLast)
 			}
-			h.advance(p, moves[slices.IndexFunc(moves, isNext)], new(global.State))
+			h.advance(p, moves[slices.IndexFunc(moves, isNext)])
 			h.visit(p)
 		}
 		script = ScriptOf(s, 0) // before run removes the needless rounds

@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 )
 
@@ -41,15 +40,11 @@ type walks struct {
 	isOpen   map[string]bool // by the encoding of each state so far: the result of visit
 	farthest int             // the greatest depth at which a walk has found a new state
 	limit    int             // of the moves in a walk
-	hasEnds  bool            // a property must hold at the end
-
-	// Buffers.
-	key   []byte
-	spare global.State
+	key      []byte          // a buffer
 }
 
 func newWalks(h *hunter) *walks {
-	w := &walks{hunter: h, isOpen: map[string]bool{}, limit: walkLength, hasEnds: h.Checker.Any((*property.Property).ByEnd)}
+	w := &walks{hunter: h, isOpen: map[string]bool{}, limit: walkLength}
 	if h.MaxDepth != nil {
 		w.limit = *h.MaxDepth
 	}
@@ -60,13 +55,13 @@ func (w *walks) round() error {
 	// Each walk has its own random source, so that shards can divide the walks.
 	rng := rand.New(rand.NewPCG(w.Seed, uint64(int64(w.FirstWalk)+w.Walks*int64(w.WalkStride))))
 	w.Walks++
-	p := w.start(rng.IntN(len(w.starts)))
+	p := w.anyStart(rng)
 	for n := 0; n < w.farthest+idleMoves; n++ {
 		moves, err := w.enter(p)
 		if err != nil || len(moves) == 0 || n == w.limit {
 			return err
 		}
-		w.advance(p, moves[rng.IntN(len(moves))], &w.spare)
+		w.advance(p, moves[rng.IntN(len(moves))])
 		if err := w.poll(); err != nil {
 			return err
 		}
