@@ -17,6 +17,9 @@ type burst struct {
 // is shorter; see TestAHuntFindsABlockedRun.
 const ordinaryWalks = 16
 
+// longestCalm is the most moves of a walk before its burst.
+const longestCalm = 150
+
 // planBurst changes every second plan to one with a burst.
 func (w *walker) planBurst() {
 	b := w.burst
@@ -27,7 +30,7 @@ func (w *walker) planBurst() {
 		return
 	}
 	b.calm = 1 + w.rng.IntN(oneOf(w.rng, 16, 32))
-	w.plan.faults, w.plan.loses, w.plan.length = 0, false, deepestEvent
+	w.plan.faults, w.plan.loses, w.plan.length = 0, false, longestCalm
 }
 
 // awaitBurst counts the bodies that a move has sent, and begins the faults after the last. step is

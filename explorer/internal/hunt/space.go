@@ -12,7 +12,6 @@ import (
 // of its search are the business of the hunter.
 type space interface {
 	anyStart(*rand.Rand) *position
-	positionAfter(*trail) *position
 
 	// messages returns those that the search has met so far, by their numbers.
 	messages() []local.Message

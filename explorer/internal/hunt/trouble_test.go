@@ -84,7 +84,7 @@ func TestTroubleLasts(t *testing.T) {
 		sys := model.System{Agents: slices.Repeat([]model.Node{model.Of(drummer{c.agents})}, c.agents), Properties: []model.Property{never}}
 		s := newSearch(t, sys)
 		s.MaxWork = 2_000_000_000
-		if huntBy(t, s, func(h *hunter) order { return newWalker(h, 0) }) < 0 {
+		if huntBy(t, s, walksWithTroubles) < 0 {
 			t.Errorf("no walk shows that %s", c.name)
 		}
 	}

@@ -58,10 +58,7 @@ func (s *Schedule) Phases(facts func() Facts) iter.Seq[Phase] {
 		if s.Aim != AtNoViolation && !yield(s.refundOfDiagrams()) {
 			return
 		}
-		switch {
-		case s.Aim == AtViolation && s.Limit > s.Work:
-			yield(s.lastHunts())
-		case s.owesProvers(facts()):
+		if s.owesProvers(facts()) {
 			yield(s.repayment())
 		}
 	}
@@ -97,20 +94,12 @@ func (s *Schedule) repayment() Phase {
 	return p
 }
 
-// lastHunts lets the hunts go on until they have had three fifths of the allowance. The direct walks have a large share,
-// but are weak on protocols with many rounds. Row: violated/streamlet-two-epochs, with the seed 2.
-func (s *Schedule) lastHunts() Phase { return s.huntsUpTo(s.Limit * 3 / 5) }
-
 // enoughHunts lets the hunts go on until they have had two thirds of some work. A test that wants no
 // violation passes by missing one, so the attempts at a proof must not take that from them.
 // explorer.AimAtNoViolation promises that.
 func (s *Schedule) enoughHunts(of cost.Work) Phase {
 	const rest cost.Part = 3
-	return s.huntsUpTo(of - rest.Of(of))
-}
-
-func (s *Schedule) huntsUpTo(work cost.Work) Phase {
-	hunts := s.find(Hunting)
+	hunts, work := s.find(Hunting), of-rest.Of(of)
 	if hunts == nil {
 		return Until(0)
 	}
