@@ -3,6 +3,7 @@ package main
 import (
 	"testing"
 
+	"github.com/caulk-go/caulk/bench/effort/corpus/capfs"
 	"github.com/caulk-go/caulk/bench/effort/corpus/chainlog"
 	"github.com/caulk-go/caulk/bench/effort/corpus/dataflow"
 	"github.com/caulk-go/caulk/bench/effort/corpus/isr"
@@ -21,9 +22,9 @@ import (
 // The rows "recall/" measure what an effort misses in designs that were written as production code,
 // and not to show a bug.
 //
-// Tune on the queue, isr, ledger, dataflow and the natural models. The design locktxn is set aside:
-// whoever changes a search should not read it, and should run it only at the end. Its test shows a
-// path for each mistake, as those of ledger, dataflow, chainlog and shardmove do.
+// Tune on the queue, isr, ledger, dataflow and the natural models. The designs capfs and locktxn are set
+// aside: whoever changes a search should not read them, and should run them only at the end. Their tests
+// show a path for each mistake, as those of ledger, dataflow, chainlog and shardmove do.
 
 // mustFind makes one effort without an aim, and so without the threefold allowance. Package scenario
 // would search a second time after a miss.
@@ -55,6 +56,7 @@ func mistaken() map[string]explorer.Twin {
 	for _, a := range append(natural(), keepers.Algorithm, lessor.Algorithm, merge.Algorithm) {
 		all["natural/"+a.Name] = variant(a, 0)
 	}
+	addMistakes(all, "capfs", &capfs.Algorithm, capfs.Mistakes)
 	addMistakes(all, "dataflow", &dataflow.Algorithm, dataflow.Mistakes)
 	addMistakes(all, "ledger", &ledger.Algorithm, ledger.Mistakes)
 	addMistakes(all, "locktxn", &locktxn.Algorithm, locktxn.Mistakes)
