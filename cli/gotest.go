@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"go/build"
+	"go/format"
 	"go/parser"
 	"os"
 	"path/filepath"
@@ -14,11 +15,11 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
-	"github.com/caulk-go/caulk/cli/internal/gotest"
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/renamed"
+	"github.com/caulk-go/caulk/internal/harness/gotest"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
@@ -44,7 +45,7 @@ func testCommand(program string) *command.Command {
 		Name:      "test",
 		Usage:     "write a Go test that replays the path to a violation",
 		ArgsUsage: "[PATH.json]",
-		Description: `Searches as explore does, and writes a test for the nearest violation or, if no property is violated, for each unhandled message. With a path file, as for replay, it writes a test for that path without a search. The test fails as long as the moves lead to the error, and passes once they do not.
+		Description: `Searches as explore does, and writes a test for the nearest violation or, if no property is violated, for each unhandled message. With a path file, as for replay, it writes a test for that path without a search. The test fails as long as that path, a similar one or a brief search leads to the error.
 
 The test needs the expression that your main function passes to cli.Main. If that is raft.All(), from another package:
 
@@ -53,7 +54,7 @@ The test needs the expression that your main function passes to cli.Main. If tha
 If it is []model.Algorithm{algorithm()}, a function of package main, write the test into the folder of that package:
 
   ` + program + ` test --algo NAME --expr '[]model.Algorithm{algorithm()}' --out found_test.go`,
-		Details: `If moves are no longer possible, the test searches as replay --leave-out does, and is skipped if that cannot decide.
+		Details: `A case of package scenario needs no such program: run it with go test -caulk.keep.
 
 Exit status:
 
@@ -104,11 +105,20 @@ func writeTest(c *command.Call) error {
 		c.Logf("no test is written: %s", reason)
 		return nil
 	}
-	source, err := file.Source()
+	source, err := formatted(file)
 	if err != nil {
 		return err
 	}
 	return out.Write("out", source)
+}
+
+// formatted returns the source of a file whose expression can lack the usual spaces.
+func formatted(file *gotest.File) ([]byte, error) {
+	source, err := file.Source()
+	if err != nil {
+		return nil, err
+	}
+	return format.Source(source)
 }
 
 // namesAlgorithm reports whether the argument stands for --algo, as in other commands, and not for a file.
@@ -208,7 +218,7 @@ func testOfPath(c *command.Call, sys *model.System, path trace.Path, file *gotes
 		subject, reason = cmp.Or(subject, f.Property, f.Reason), cmp.Or(reason, f.String())
 	}
 	explore := ""
-	if hasFlags(c, sys) {
+	if hasFlags(c, sys) && file.Function == "" {
 		explore = c.Shell("explore", timeouts.Flags(sys)...)
 	}
 	setting := trace.SettingOf(sys)

@@ -36,7 +36,7 @@ func forwardToTests(cmd *command.Command) {
 		case "explore", "list", "merge", "replay", "serve":
 			return runInTest(c, cmd, pkg, test)
 		case "test":
-			return fmt.Errorf("%s is a Go test already: run it with go test; for tests of single paths of agents, %s", name, mainAdvice(cmd))
+			return fmt.Errorf("%s is a Go test already: run it with go test, and add -caulk.keep to keep the path of a failure", name)
 		}
 		return fmt.Errorf("%s is a Go test, on which only explore, list, merge, replay and serve work; for agents, %s", name, mainAdvice(cmd))
 	}

@@ -12,8 +12,8 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
-	"github.com/caulk-go/caulk/cli/internal/gotest"
 	"github.com/caulk-go/caulk/internal/agent/engine"
+	"github.com/caulk-go/caulk/internal/harness/gotest"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
@@ -140,26 +140,37 @@ func systemOfFlags(p command.Program, words []string, other ...command.Flag) (mo
 	return model.System{}, errors.New(c.Explain(c.Err()))
 }
 
-// testOfWalk returns the Go test of a path that the user took on the page.
-func testOfWalk(c *command.Call, sys *model.System, path trace.Path, expr string) ([]byte, error) {
+// fileOfPage returns a test file without its tests. expr is as in web.Config.Test.
+func fileOfPage(c *command.Call, sys *model.System, expr string) (*gotest.File, error) {
+	if isOfTest(c) {
+		return gotest.OfCase(sys.Name)
+	}
 	algorithm, err := c.Algorithm(sys.Name)
 	if err != nil {
 		return nil, err
 	}
-	file := &gotest.File{Package: "caulk_test", Algorithms: "algos.All()", Import: ownAlgorithms}
-	if made := packageOf(algorithm); !isWithin(made, ownAlgorithms) {
-		file.Algorithms, file.Import = expr, made
-		if expr == "" {
-			return nil, web.ErrNoExpr
-		}
-		if made == "main" { // it cannot be imported, so the test is in the same package
-			file.Package, file.Import = made, ""
-		}
+	switch made := packageOf(algorithm); {
+	case isWithin(made, ownAlgorithms):
+		return &gotest.File{Package: "caulk_test", Algorithms: "algos.All()", Import: ownAlgorithms}, nil
+	case expr == "":
+		return nil, web.ErrNoExpr
+	case made == "main": // it cannot be imported, so the test is in the same package
+		return &gotest.File{Package: made, Algorithms: expr}, nil
+	default:
+		return &gotest.File{Package: "caulk_test", Algorithms: expr, Import: made}, nil
+	}
+}
+
+// testOfWalk returns the Go test of a path that the user took on the page.
+func testOfWalk(c *command.Call, sys *model.System, path trace.Path, expr string) ([]byte, error) {
+	file, err := fileOfPage(c, sys, expr)
+	if err != nil {
+		return nil, err
 	}
 	if o, err := testOfPath(c, sys, path, file); err != nil {
 		return nil, err
 	} else if o.Verdict != trace.StillFails {
 		return nil, errors.New("nothing fails on this path: a test of it would pass")
 	}
-	return file.Source()
+	return formatted(file)
 }

@@ -116,17 +116,14 @@ func artifacts(stored, name string, of searched, failure string) (map[string][]b
 	named := *r
 	named.Algo = name
 	if r.Violation != nil {
-		if r.Effort != nil && r.Effort.System != nil {
-			sys = r.Effort.System
-		}
-		renamed := *sys
-		renamed.Name, named.Violation = name, new(*r.Violation)
+		sys = systemOfReport(sys, r)
+		named.Violation = new(*r.Violation)
 		told := reported.Story(sys, named.Violation)
 		told.Setting = strings.TrimSpace(title + " " + told.Setting)
 		named.Violation.Story = told.Clean().Encode()
 		named.Diagram = reported.Redrawn(r.Diagram, told)
 		page := reported.Page{Name: name, Verdict: wording.OfTest(r).Headline, Report: text, Command: caulkLine("replay", stored), Story: told, System: sys}
-		if err := addPath(files, &renamed, r.Violation, page); err != nil {
+		if err := addPath(files, pathOfReport(name, sys, r), page); err != nil {
 			return files, err
 		}
 	}
@@ -138,14 +135,28 @@ func artifacts(stored, name string, of searched, failure string) (map[string][]b
 	return files, addDiagrams(files, title, named.Diagram)
 }
 
-// addPath adds the files of a violation.
-func addPath(files map[string][]byte, sys *model.System, v *explorer.Violation, page reported.Page) (err error) {
-	setting := trace.SettingOf(sys)
+// systemOfReport returns the system that a report is about, which can be a smaller size of the one that was searched.
+func systemOfReport(searched *model.System, r *explorer.Report) *model.System {
+	if r.Effort != nil && r.Effort.System != nil {
+		return r.Effort.System
+	}
+	return searched
+}
+
+// pathOfReport returns the path to a violation. name is that of the system for the caulk command.
+func pathOfReport(name string, searched *model.System, r *explorer.Report) trace.Path {
+	v, setting := r.Violation, trace.SettingOf(systemOfReport(searched, r))
+	setting.Algo = name
 	if v.Start != nil {
 		setting.Starts, setting.OtherStarts = v.Start, nil
 	}
+	return trace.Path{Setting: &setting, Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}
+}
+
+// addPath adds the files of a violation.
+func addPath(files map[string][]byte, p trace.Path, page reported.Page) (err error) {
 	var path bytes.Buffer
-	if err := trace.Write(&path, trace.Path{Setting: &setting, Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}); err != nil {
+	if err := trace.Write(&path, p); err != nil {
 		return err
 	}
 	files[pathFile], files[outcome.PictureFile] = path.Bytes(), []byte(page.Sequence())

@@ -28,7 +28,11 @@ func TestArtifactsOpenAgain(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		again, err := replay([]model.Algorithm{algorithmOf(name, sys, nil)}, path)
+		opened, err := systemOf([]model.Algorithm{algorithmOf(name, sys, nil)}, path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		again, err := trace.Replay(&opened, path)
 		if err != nil || again.Verdict != trace.StillFails {
 			t.Errorf("%s: the verdict is %s, and the error %v", file, again.Verdict, err)
 		}

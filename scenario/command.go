@@ -136,7 +136,7 @@ func furtherFlags(r *explorer.Report) string {
 	if r == nil || r.Violation == nil || outcome.IsWanted() {
 		return details
 	}
-	return "For a page on which to step through the path, add -artifacts.\n" + details
+	return "For a page on which to step through the path, add -artifacts. To keep the path as a test, add -" + testflag.KeepFlag + ".\n" + details
 }
 
 // reproducing returns the lines that say how to run a test again, with some flags that need no quotes.

@@ -60,38 +60,43 @@ func TestReplay(t *testing.T) {
 		return p
 	}
 	for name, tt := range map[string]struct {
-		path            trace.Path
-		failed, skipped bool
-		says            string
+		path   trace.Path
+		failed bool
+		says   string
 	}{
-		"fails":  {wiped("mark2"), true, false, "still fails at move 4 of 4, Wipe 3: consistent: agents 2 and 3 are idle at n=0"},
-		"shows":  {wiped("mark2"), true, false, "\n 4  agent 3            is wiped, forgets all  State Promised → Idle, N 1 → 0"},
-		"mended": {wiped("mark2b"), false, false, ""},
+		"fails":  {wiped("mark2"), true, "still fails at move 4 of 4, Wipe 3: consistent: agents 2 and 3 are idle at n=0"},
+		"shows":  {wiped("mark2"), true, "\n 4  agent 3            is wiped, forgets all  State Promised → Idle, N 1 → 0"},
+		"mended": {wiped("mark2b"), false, "fixed: nothing fails on the path, and a search finds no violation in any of "},
 		"a move is impossible": {with(func(p *trace.Path) {
 			p.Setting.Algo = "mark3"
 			p.Steps = append([]trace.Step{{Label: "{Accept;1->2;n=1}"}}, p.Steps[:3]...)
-		}), false, false, "skipped, because no longer possible: {Accept;1->2;n=1}"},
+		}), false, "left out, because no longer possible: {Accept;1->2;n=1}"},
 		"a move was renamed": {with(func(p *trace.Path) {
 			p.Steps[2].Label = "{Take;1->2;n=1}"
-		}), true, false, "still fails: 1 move had to be left out, and a search finds another path, of 4 moves: consistent: "},
-		"the search cannot decide": {with(func(p *trace.Path) {
+		}), true, "still fails: 1 move had to be left out, and a search finds another path, of 4 moves: consistent: "},
+		"agents halt elsewhere": {with(func(p *trace.Path) {
 			p.Setting.Algo, p.Setting.Wipe, p.Property = "mark2b", nil, ""
-		}), true, false, "it is not known whether the error is fixed"},
+		}), true, "a search finds agents that halt"},
 		"a move is impossible, and it fails all the same": {with(func(p *trace.Path) {
 			p.Steps = append([]trace.Step{{Label: "{Accept;1->2;n=1}"}}, p.Steps...)
-		}), true, false, "still fails at move 4 of 4"},
+		}), true, "still fails at move 4 of 4"},
 		"no move is possible": {with(func(p *trace.Path) {
 			p.Steps = []trace.Step{{Label: "{Ask;1->2}"}, {Label: "{Grant;2->1}"}}
-		}), false, true, "the path cannot be followed any more: it diverged at move 1 of 2: {Ask;1->2} is not possible there; possible are {Prepare;1->2;n=1}, "},
-		"no algorithm":    {wiped("mark9"), true, false, `there is no algorithm "mark9"`},
-		"no such agents":  {with(func(p *trace.Path) { p.Setting.Agents = -1 }), true, false, `its "agents" is -1: a system needs at least one`},
-		"no such network": {with(func(p *trace.Path) { p.Setting.Network = "tube" }), true, false, `there is no network "tube"`},
-		"no property":     {with(func(p *trace.Path) { p.Setting.Algo, p.Property = "mark3", "nice" }), true, false, `mark3 no longer has the property "nice"`},
-		"from a trace":    {with(func(p *trace.Path) { p.Setting.From = "a.jsonl@3" }), true, false, "it starts in a.jsonl@3, a state of a trace"},
-		"no moves":        {with(func(p *trace.Path) { p.Steps = nil }), false, false, ""},
+		}), true, "still fails: move 1 of the path, {Ask;1->2}, cannot be repeated, and a search finds another path, of 4 moves"},
+		"the bug is off the path": {with(func(p *trace.Path) { p.Steps = p.Steps[:3] }), true, "nothing fails on the path, and a search finds another path"},
+		"no algorithm":            {wiped("mark9"), true, `out of date: there is no algorithm "mark9"`},
+		"no parameter":            {with(func(p *trace.Path) { p.Setting.Params = map[string]int{"rounds": 2} }), true, "out of date: "},
+		"no such agents":          {with(func(p *trace.Path) { p.Setting.Agents = -1 }), true, `its "agents" is -1: a system needs at least one`},
+		"no such network":         {with(func(p *trace.Path) { p.Setting.Network = "tube" }), true, `there is no network "tube"`},
+		"no property":             {with(func(p *trace.Path) { p.Setting.Algo, p.Property = "mark3", "nice" }), true, `out of date: mark3 no longer has the property "nice"`},
+		"no property, and no possible move": {with(func(p *trace.Path) {
+			p.Setting.Algo, p.Property, p.Steps = "mark3", "nice", []trace.Step{{Label: "{Ask;1->2}"}}
+		}), true, `out of date: mark3 no longer has the property "nice"`},
+		"from a trace": {with(func(p *trace.Path) { p.Setting.From = "a.jsonl@3" }), true, "it starts in a.jsonl@3, a state of a trace"},
+		"no moves":     {with(func(p *trace.Path) { p.Setting.Algo, p.Steps = "mark3", nil }), false, "fixed: "},
 	} {
 		r := replay(t, algos.All(), tt.path)
-		if r.failed != tt.failed || r.skipped != tt.skipped || !strings.Contains(r.said, tt.says) || tt.says == "" && r.said != "" {
+		if r.failed != tt.failed || r.skipped || !strings.Contains(r.said, tt.says) {
 			t.Errorf("%s: failed: %t, skipped: %t: %s", name, r.failed, r.skipped, r.said)
 		}
 	}
@@ -105,7 +110,7 @@ func TestReplayOfAValue(t *testing.T) {
 		Property: "committed stays",
 		Steps:    []trace.Step{{Label: "timeout 1"}, {Label: "{RequestVote;1->2;t=1}"}, {Label: "{Vote;2->1;t=1}", Body: "Vote{Term: 1}"}},
 	})
-	if r.said != "" {
+	if r.failed {
 		t.Error(r.said)
 	}
 	scenario.Replay(r, algos.All(), wiped("mark2"))

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/caulk-go/caulk/graphviz"
+	"github.com/caulk-go/caulk/internal/harness/gotest"
 	"github.com/caulk-go/caulk/trace"
 )
 
@@ -30,7 +31,7 @@ func (s *server) file(ctx context.Context, q fileRequest) (*fileAnswer, error) {
 		return &fileAnswer{p.sys.Name + "-path.json", "application/json", b.String()}, err
 	case "test":
 		source, err := s.Test(&p.sys, p.path(), q.Expr)
-		return &fileAnswer{"found_test.go", "text/plain", string(source)}, err
+		return &fileAnswer{gotest.NameOf(source), "text/plain", string(source)}, err
 	case "dot", "svg":
 		d, ways, err := p.diagram(ctx, q.diagramRequest)
 		if err != nil {

@@ -1,6 +1,10 @@
 package effort
 
-import "github.com/caulk-go/caulk/explorer/internal/schedule"
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/schedule"
+)
 
 // Strategy is a way to spend work. Package schedule says when it begins, and how much it gets.
 type Strategy struct {
@@ -33,4 +37,11 @@ func Strategies() []Strategy {
 		{Kind: schedule.SmallerSearch, Run: (*Effort).searchSmaller},
 		{Kind: schedule.DirectWalks, Run: (*Effort).walkDirectly},
 	}
+}
+
+// BriefStrategies returns those for schedule.Brief. A prover could hardly begin.
+func BriefStrategies() []Strategy {
+	return slices.DeleteFunc(Strategies(), func(s Strategy) bool {
+		return s.Kind != schedule.BreadthFirst && s.Kind != schedule.Hunting && s.Kind != schedule.DirectWalks
+	})
 }

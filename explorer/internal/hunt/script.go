@@ -19,6 +19,8 @@ type Script struct {
 	property string          // of the lasso
 	lasso    *property.Lasso // nil for a finite path
 
+	keptNames map[string]bool // those of its likenesses; nil unless it is from ScriptOfKept
+
 	lacksEnds   bool // its search had no late ends, so Follow must add the reconnects
 	isAtOnce    bool // that was on tcp, so each end leaves all its broken connections at once
 	clearsWay   bool // see ClearingWay
@@ -72,7 +74,8 @@ type cue struct {
 
 	like       likeness
 	label      string
-	leavesCopy bool // the path delivers this copy of the message again, as only a set can without a duplicate
+	terms      terms // of a kept path
+	leavesCopy bool  // the path delivers this copy of the message again, as only a set can without a duplicate
 }
 
 func cueOf(sys global.System, m global.Move) cue {

@@ -17,12 +17,13 @@ import (
 // with Follow, whatever it finds is true of this system.
 func Vary(s *search.Search, script Script, shifts bool) error {
 	return run(s, func(h *hunter) (err error) {
-		if script.lasso != nil {
+		if script.lasso != nil || script.keptNames != nil {
 			if h.runs, err = newFairRuns(h, Options{Shift: shifts}); err != nil {
 				return err
 			}
 		}
-		v := &varier{hunter: h, casting: casting{script.roles, rolesOf(s.Sys.Model)}, mostLeft: map[uint64]int{}}
+		v := &varier{hunter: h, script: script, casting: casting{script.roles, rolesOf(s.Sys.Model)}}
+		v.mostLeft, v.terms = map[uint64]int{}, map[moveText]terms{}
 		for i := range h.starts {
 			start := h.start((script.start + i) % len(h.starts))
 			v.queue = append(v.queue, deviation{from: start.trail, cues: script.cues, cast: make(cast, len(script.roles))})
@@ -46,9 +47,11 @@ func Vary(s *search.Search, script Script, shifts bool) error {
 // varier is the state of Vary.
 type varier struct {
 	*hunter
+	script   Script
 	casting  casting
 	queue    []deviation
 	mostLeft map[uint64]int // by the hash of a state and a cast, the most cues that a path has had left there
+	terms    map[moveText]terms
 }
 
 // deviation is a way to go on from a path.
@@ -123,7 +126,7 @@ func (v *varier) waysFrom(p *position, all []global.Move, d deviation) (ways []d
 		}
 		slices.SortStableFunc(ways, func(a, b deviation) int { return cmp.Compare(a.distance, b.distance) })
 		ways = append(ways, rest)
-		if part := c.like.agent; part != 0 && d.cast[part-1] == undecided {
+		if part := c.like.agent; part != 0 && d.cast[part-1] == undecided && v.script.keptNames == nil {
 			rest.cast = d.cast.with(part, nobody)
 			ways = append(ways, rest)
 		}
@@ -134,6 +137,11 @@ func (v *varier) waysFrom(p *position, all []global.Move, d deviation) (ways []d
 
 // withMove returns the deviation in which a move with some likeness plays a cue, if it can.
 func (v *varier) withMove(d deviation, m global.Move, like likeness, c cue) (_ deviation, isSimilar bool) {
+	if v.script.keptNames != nil { // each agent plays its own part
+		d.move = m
+		d.distance, isSimilar = v.distanceToKept(m, like, c)
+		return d, isSimilar
+	}
 	if like.kind != c.like.kind || like.name != c.like.name {
 		return d, false
 	}

@@ -9,9 +9,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/agent/renamed"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
@@ -21,17 +22,15 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// The limits of a search that has neither. A system with a short path to an error can be infinite.
-const (
-	DefaultStates = 2_000_000
-	DefaultTime   = time.Minute
-)
-
 // Options are the options of Path.
 type Options struct {
 	LeaveOut bool             // skip moves that are no longer possible
 	Search   explorer.Options // limits and progress; Path selects the properties
 	Replayed func(moves int)  // the progress of the replay of agents; can be nil
+
+	// IsBrief is for a test, which has no verdict "diverged", and runs often. Unless the replay fails, a search always
+	// follows, but gets little work.
+	IsBrief bool
 }
 
 // Result is the verdict on a path, with its evidence.
@@ -40,6 +39,7 @@ type Result struct {
 	Replay  trace.Outcome
 	Skipped []string         // the labels of the moves that were left out
 	Search  *explorer.Report // nil if the replay has decided
+	IsWhole bool             // the replay has repeated all that led to the error
 	Story   string           // the steps of a service, whose Replay has only a Doubt
 
 	TimeoutLimit *int // as in explorer.Report
@@ -53,6 +53,7 @@ func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Re
 	if service := servicetest.Of(sys); service != nil {
 		return servicePath(ctx, service, sys, p, o)
 	}
+	p.Property = declared(sys, p.Property)
 	replayer := trace.Replayer{Progress: o.Replayed}
 	if o.LeaveOut {
 		r.Replay, r.Skipped, err = replayer.ReplayPossible(sys, p)
@@ -70,11 +71,15 @@ func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Re
 	if r.Verdict == trace.Fixed && r.Replay.Doubt == "" && looksForNoAgent(ctx, sys, p.Property) {
 		r.Replay.Doubt = "the property finds no agent to check"
 	}
+	if o.IsBrief && r.Verdict == trace.Diverged {
+		r.Replay.Doubt = fmt.Sprintf("move %d of the path, %s, cannot be repeated", len(r.Replay.Made)+len(r.Skipped)+1, r.Replay.Want.Text())
+	}
+	r.IsWhole = r.Verdict == trace.Fixed && r.Replay.Doubt == ""
+	if o.IsBrief && r.IsWhole && p.Property != "" {
+		r.Replay.Doubt = "nothing fails on the path"
+	}
 	if r.Replay.Doubt != "" {
-		explore := func(ctx context.Context, o explorer.Options) (*explorer.Report, error) {
-			return explorer.Explore(ctx, *sys, o)
-		}
-		err = r.search(ctx, explore, sys, p.Property, o.Search)
+		err = r.search(ctx, o.exploreNear(sys, p), sys, p.Property, o.Search)
 		return r, err
 	}
 	if r.Verdict != trace.Fixed || p.Setting != nil || p.Property != "" {
@@ -99,17 +104,49 @@ func looksForNoAgent(ctx context.Context, sys *model.System, property string) bo
 	return p.WhyUntested != "" && (p.Verdict == explorer.Untested || slices.ContainsFunc(r.Caveats, isAbsent))
 }
 
+// declared returns the property that has implied another, if that one no longer exists. Otherwise it returns the name unchanged.
+func declared(sys *model.System, property string) string {
+	for _, p := range sys.Properties {
+		if !Knows(sys, property) && strings.HasPrefix(property, p.Name+": ") && strings.HasSuffix(property, " fair") {
+			return p.Name
+		}
+	}
+	return property
+}
+
+// Knows reports whether a system of agents can violate the property of a path.
+func Knows(sys *model.System, property string) bool {
+	return property == "" || property == audit.NoPanic || isListed(sys, renamed.Property(sys, property))
+}
+
+func isListed(sys *model.System, property string) bool {
+	return slices.ContainsFunc(sys.AllProperties(), func(p model.Property) bool { return p.Name == property })
+}
+
 type exploreFunc func(context.Context, explorer.Options) (*explorer.Report, error)
+
+// exploreNear returns the search for a path of agents.
+func (o Options) exploreNear(sys *model.System, p trace.Path) exploreFunc {
+	return func(ctx context.Context, search explorer.Options) (*explorer.Report, error) {
+		switch {
+		case !Knows(sys, p.Property):
+			return nil, fmt.Errorf("%s no longer has the property %q", cmp.Or(sys.Name, "the system"), p.Property)
+		case search.MaxStates > 0: // an effort has no such limit
+			return explorer.Explore(ctx, *sys, search)
+		case !o.IsBrief:
+			search.Effort = 1
+		}
+		p.Property = renamed.Property(sys, p.Property)
+		return explorer.ExploreNear(ctx, *sys, p, search)
+	}
+}
 
 // search decides the verdict by a search for a violation of a property.
 func (r *Result) search(ctx context.Context, explore exploreFunc, sys *model.System, property string, o explorer.Options) (err error) {
-	if o.MaxStates == 0 && o.MaxTime == 0 {
-		o.MaxStates, o.MaxTime = DefaultStates, DefaultTime
-	}
 	o.CheapLabels = true
 	// Only the path's property: another bug of the algorithm does not bring this one back.
 	name := renamed.Property(sys, property)
-	named := slices.ContainsFunc(sys.Properties, func(q model.Property) bool { return q.Name == name })
+	named := isListed(sys, name)
 	if named {
 		o.Properties = []string{name}
 	}
@@ -131,6 +168,9 @@ func judge(r *explorer.Report, named bool) (trace.Verdict, string) {
 		return trace.StillFails, fmt.Sprintf("finds another path, of %s: %s: %s", printable.Plural(int64(v.Moves), "move"), v.Property, printable.FirstLine(v.Reason))
 	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == explorer.BoundHalt }):
 		return trace.Diverged, "finds an agent that halts while the property is still pending"
+	case r.Effort != nil && r.EndedBy().Name == explorer.BoundEffort:
+		return trace.Diverged, fmt.Sprintf("finds no violation on similar paths, on any path of up to %s, or in a sample of %s",
+			printable.Plural(int64(r.Effort.CompleteDepth), "move"), printable.Plural(r.Effort.SampledMoves, "move"))
 	case r.EndedBy().Name != "":
 		return trace.Diverged, "ended early, after " + states
 	case !named && r.Halted > 0:
@@ -156,12 +196,15 @@ func (r Result) String() string {
 	if r.Search == nil {
 		return inWords(r.Replay)
 	}
-	text := fmt.Sprintf("%s: %s, and a search %s", r.Verdict, r.Replay.Doubt, r.finding)
+	text := fmt.Sprintf("%s: %s", r.Verdict, r.Tried())
 	if r.Verdict == trace.Diverged {
 		text += "; it is not known whether the error is fixed"
 	}
 	return printable.Line(text)
 }
+
+// Tried says what the replay and the search have shown. The result must have a Search.
+func (r Result) Tried() string { return printable.Line(r.Replay.Doubt + ", and a search " + r.finding) }
 
 // inWords is trace.Outcome.String with the message of the last move in words, and not as its label.
 func inWords(o trace.Outcome) string {

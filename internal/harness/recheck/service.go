@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
@@ -48,6 +49,9 @@ func servicePath(ctx context.Context, service servicetest.Service, sys *model.Sy
 		r.finding = fmt.Sprintf("at %s: it is not possible there; --leave-out searches the test; possible are: %s",
 			move(replay.Made+1), cmp.Or(strings.Join(replay.Possible, "; "), "none"))
 		return r, nil
+	}
+	if o.Search.MaxStates == 0 && o.Search.MaxTime == 0 { // a service with a short path to an error can be infinite
+		o.Search.MaxStates, o.Search.MaxTime = 2_000_000, time.Minute
 	}
 	err = r.search(ctx, service.Explore, sys, p.Property, o.Search)
 	unexplored := servicetest.Unexplored(p.Setting)

@@ -237,7 +237,7 @@ func (c Call) outcomeOf(f *Failure) outcome.Outcome {
 // writeFiles writes what the flags of the test binary ask for.
 func (k Checker[P]) writeFiles(c Call, f *Failure) error {
 	c.Helper()
-	if testflag.Flag(testflag.KeepFlag) == "true" && f.File != nil {
+	if testflag.WantsToKeep() && f.File != nil {
 		if err := c.keep(f.File, k.Extension); err != nil {
 			return err
 		}

@@ -25,7 +25,7 @@ const MaxEffort = 1_000_000
 var _ = func() bool {
 	if testing.Testing() { // another program keeps its flags to itself
 		flag.String(PathFlag, "", "run only this `path` of a service, a cluster or a node, as a failed test prints it")
-		flag.Bool(KeepFlag, false, "write the path of a failure to testdata/caulk, where later runs try it first")
+		flag.Bool(KeepFlag, false, "keep the path of a failure: a scenario writes a Go test, and other checks a file in testdata/caulk, which later runs try first")
 		flag.Int(EffortFlag, 0, "the `amount` of work for each test of a service, a cluster or a node, and for each case with AimAtDeepBugs, in place of its Effort: 1 takes about 30 s")
 		flag.Uint64(SeedFlag, 0, "the `seed` of random executions")
 		flag.Bool(DetailsFlag, false, "print the whole report of a scenario; for a service that passes, print its whole verdict and the calls that it has reached")
@@ -69,6 +69,9 @@ func Effort(own int) int {
 
 // WantsDetails reports whether DetailsFlag is set.
 func WantsDetails() bool { return Flag(DetailsFlag) == "true" }
+
+// WantsToKeep reports whether KeepFlag is set.
+func WantsToKeep() bool { return Flag(KeepFlag) == "true" }
 
 // Seed returns the value of SeedFlag.
 func Seed() uint64 {

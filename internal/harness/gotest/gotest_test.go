@@ -1,12 +1,13 @@
 package gotest_test
 
 import (
-	"go/parser"
-	"go/token"
+	"bytes"
+	"go/format"
+	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/caulk-go/caulk/cli/internal/gotest"
+	"github.com/caulk-go/caulk/internal/harness/gotest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -21,8 +22,8 @@ func source(t *testing.T, f gotest.File) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := parser.ParseFile(token.NewFileSet(), "", text, parser.AllErrors); err != nil {
-		t.Errorf("it is no Go: %v\n%s", err, text)
+	if formatted, err := format.Source(text); err != nil || !bytes.Equal(formatted, text) {
+		t.Errorf("it is no formatted Go: %v\n%s", err, text)
 	}
 	return string(text)
 }
@@ -38,7 +39,7 @@ func TestSourceSaysTheWholeSetting(t *testing.T) {
 		Steps: []trace.Step{{Label: "a", State: "S"}, {Label: "b", Body: `{"x"}`}},
 	}}))
 	for _, line := range []string{
-		`func TestXYNoTwoLead(t *testing.T) {`, `scenario.Replay(t, x.All(), ` + "`\n{", `"algo":"x-y","agents":4,"params":{"a":-1,"b":2}`,
+		`func TestXYNoTwoLead_3e7d6fc2(t *testing.T) {`, `scenario.Replay(t, x.All(), ` + "`\n{", `"algo":"x-y","agents":4,"params":{"a":-1,"b":2}`,
 		`"starts":{"1":"","2":"\u0060\""}`, `"budgets":{"wipes":1},"property":"no two lead","loop_from":1`, `"label":"b"`,
 	} {
 		if !strings.Contains(text, line) {
@@ -53,11 +54,12 @@ func TestSourceOfOddNames(t *testing.T) {
 		Setting: &trace.Setting{Algo: "9 \"lives\"\n", Agents: 1},
 		Steps:   []trace.Step{{Label: "\"\n", State: "x\ny"}},
 	}}
-	text := source(t, file(odd, odd))
-	for _, want := range []string{"func Test9LivesÉ(", "func Test9LivesÉ_2(", `"label":"\"\n"`} {
-		if !strings.Contains(text, want) {
-			t.Errorf("there is no %s in\n%s", want, text)
-		}
+	other := odd
+	other.Path.Steps = nil
+	text := source(t, file(odd, other, odd))
+	names := regexp.MustCompile(`func Test9LivesÉ_\w+\(`).FindAllString(text, -1)
+	if len(names) != 2 || names[0] == names[1] || !strings.Contains(text, `"label":"\"\n"`) {
+		t.Errorf("the functions are %q in\n%s", names, text)
 	}
 	if strings.Contains(text, "func two") || strings.Contains(text, "caulk/model") {
 		t.Errorf("what does not belong is in\n%s", text)
@@ -75,5 +77,15 @@ func TestSourceOfWhatIsNotGo(t *testing.T) {
 		if text, err := f.Source(); err == nil {
 			t.Errorf("%s: it is accepted:\n%s", name, text)
 		}
+	}
+}
+
+func TestOfCaseFindsThePackageOfTheFunction(t *testing.T) {
+	f, err := gotest.OfCase("example.org/x.TestOfCaseFindsThePackageOfTheFunction/a_case")
+	if err != nil || f.Package != "gotest_test" || f.Function != t.Name() {
+		t.Errorf("the file is %+v, and the error %v", f, err)
+	}
+	if _, err := gotest.OfCase("example.org/x.TestOther/a_case"); err == nil {
+		t.Error("a function that does not exist has a file")
 	}
 }
