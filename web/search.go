@@ -72,7 +72,7 @@ func (s *server) find(ctx context.Context, q findRequest) (*findAnswer, error) {
 	}
 	_, ofAgents := subjectOf(&sys).(agentsSubject) // the search of a service has its own effort
 	if q.To == "violation" && ofAgents && r.Violation == nil && !exhaustive(r) {
-		return s.findWithEffort(ctx, sys)
+		return s.findWithEffort(ctx, sys, q.Flags)
 	}
 	a := s.resultOf(&sys, r, q.To, says, nothing)
 	a.Caveat = caveatOf(r)
@@ -80,7 +80,7 @@ func (s *server) find(ctx context.Context, q findRequest) (*findAnswer, error) {
 }
 
 // findWithEffort searches for a violation in a system that is too large for the short search.
-func (s *server) findWithEffort(ctx context.Context, sys model.System) (*findAnswer, error) {
+func (s *server) findWithEffort(ctx context.Context, sys model.System, flags string) (*findAnswer, error) {
 	algorithm, _ := model.FindAlgorithm(s.Algorithms, sys.Name) // without it, the smaller settings only have lower budgets
 	r, err := explorer.Explore(ctx, sys, explorer.Options{
 		Effort: 1, Algorithm: algorithm, CheapLabels: true, HandlerTime: handlerTime, MaxTime: maxFindTime * 2 / 3,
@@ -96,7 +96,7 @@ func (s *server) findWithEffort(ctx context.Context, sys model.System) (*findAns
 		a.Says = "nothing was found with an effort of 1, the limit of this page; that is no proof: use " + s.Name + " explore"
 	case r.Effort != nil && r.Effort.System != nil && r.Violation != nil:
 		a.found, a.Says = foundOf(r.Effort.System, r.Violation), "a violation in a smaller setting"
-		a.Flags = trace.CommandLine(timeouts.Flags(r.Effort.System)...)
+		a.Flags = trace.CommandLine(flagsOf(r.Effort.System, flags)...)
 	case r.Violation != nil:
 		a.found, a.Says = foundOf(&sys, r.Violation), "a violation"
 	default:

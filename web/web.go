@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"regexp"
 	"strings"
 	"time"
 
@@ -72,7 +73,18 @@ func (c Config) commandOf(flags string, sys *model.System) string {
 	if c.Command != "" && flags == c.Flags {
 		return c.Command
 	}
-	return c.explore(sys)
+	return c.Name + " explore " + shell.Line(flagsOf(sys, flags)...)
+}
+
+var without = regexp.MustCompile(`(?:^|\s)--without[ =]([\w-]+)`)
+
+// flagsOf returns all flags of a system that some others have made. A setting does not say what it lacks of the defaults.
+func flagsOf(sys *model.System, given string) []string {
+	flags := timeouts.Flags(sys)
+	for _, match := range without.FindAllStringSubmatch(given, -1) {
+		flags = append(flags, "--without", match[1])
+	}
+	return flags
 }
 
 // ErrNoExpr means that a test needs an expression for the algorithms. The page then asks for one.

@@ -172,6 +172,7 @@ func TestSettingOnThePage(t *testing.T) {
 	b.until("document.getElementById('flags').textContent === '--param managers=2'")
 	b.script("document.getElementById('choose').click(); document.querySelector('[name=\"\"]').value = '--wype 3'; document.getElementById('begin').click()")
 	b.says("explore has no flag --wype")
+	b.press("#close")
 	b.label("WWI0")
 
 	// One click sets the flags that a bug needs, and goes there.

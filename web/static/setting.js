@@ -6,7 +6,7 @@ let chosen = null; // the algorithm in the dialog
 let begin = null;
 
 // load gets the algorithms, and returns the initial flags. When the user selects a setting, the
-// dialog calls start(flags, bug).
+// dialog calls start(flags, bug), which resolves to the reason if the setting is refused.
 export async function load(start) {
   const answer = await get("algorithms");
   algorithms = answer.algorithms;
@@ -65,6 +65,7 @@ function list() {
 // pick shows an algorithm in the dialog, and sets the controls from flags.
 function pick(a, flags) {
   chosen = a;
+  $("refusal").textContent = "";
   for (const button of $("algorithms").querySelectorAll("button")) button.ariaCurrent = button.firstChild.textContent === a.Name ? "true" : null;
   const twins = algorithms.filter((t) => (a.Twins || []).includes(t.Name)).map((twin) => {
     const button = element("button", { type: "button", class: "twin" }, twin.Name);
@@ -130,6 +131,7 @@ function fill(flags) {
     const next = () => unquote(value ?? (words.length && !words[0].startsWith("--") ? words.shift() : ""));
     const of = (name) => inputs().find((i) => i.name === name);
     if (word === "--start") starts.push(next());
+    else if (word === "--without" && of("--" + (value ?? words[0]))) put(of("--" + next()), "");
     else if (of(word)?.type === "checkbox") put(of(word), "on");
     else if (word === "--param") {
       const [key, v] = next().split("=");
@@ -149,13 +151,17 @@ function put(input, value) {
 
 const valueOf = (input) => (input.type === "checkbox" ? (input.checked ? "on" : "") : input.value.trim());
 
+// An empty size has the default of the algorithm.
+const isSize = (input) => input.name === "--agents" || input.name.startsWith("--param ");
+
 // selectedFlags returns the flags for the values of the controls.
 function selectedFlags() {
   const flags = ["--algo", quote(chosen.Name)];
   for (const i of inputs()) {
     const value = valueOf(i) || (i.name === "--max-timeouts" && i.dataset.usual ? "unlimited" : ""); // the empty field says "any"
-    if (value === "" || i.name && value === i.dataset.usual) continue;
+    if (value === i.dataset.usual || value === "" && isSize(i)) continue;
     if (i.name === "") flags.push(value);
+    else if (value === "") flags.push("--without", i.name.slice("--".length));
     else if (i.type === "checkbox") flags.push(i.name);
     else if (i.name === "--start") for (const s of value.split(/\s+(?=\d+=)/)) flags.push(i.name, quote(s));
     else if (i.name.startsWith("--param ")) flags.push("--param", quote(i.name.slice("--param ".length) + "=" + value));
@@ -173,4 +179,9 @@ $("filter").onkeydown = (e) => {
   if (e.key === "Enter" && first) { e.preventDefault(); first.click(); $("begin").focus(); }
 };
 $("close").onclick = () => $("setting").close();
-$("form").onsubmit = () => begin(selectedFlags());
+$("form").onsubmit = async (e) => {
+  e.preventDefault(); // the dialog keeps its input until the setting is accepted
+  const refusal = await begin(selectedFlags());
+  $("refusal").textContent = refusal;
+  if (!refusal) $("setting").close();
+};

@@ -54,6 +54,7 @@ func Faults() []command.Flag {
 		command.Flag{Name: "max-timeouts", Category: faultCategory, Value: "K", Doc: "at most K timeouts, over all agents; unlimited: any number (default: set by the algorithm, or any number)"},
 		command.Flag{Name: "max-behind", Category: faultCategory, Value: "K", Doc: "on tcp, an agent is at most K broken connections behind its peer; 0: a connection breaks at both ends at once (default: no limit if the budgets bound the breaks, and otherwise 2)"},
 		command.Flag{Name: "timers-last", Category: faultCategory, Doc: "a timer expires only when no message can be delivered: the usual assumption for liveness, which hides errors that need a late message"},
+		command.Flag{Name: "without", Category: faultCategory, Value: "FLAG", Repeatable: true, Doc: "take away what the algorithm sets for a flag, such as lossy, restart or max-restarts; repeatable"},
 	)
 }
 
@@ -100,6 +101,7 @@ func readSystemOf(c *command.Call, name string, base trace.Setting, overriding .
 	if !c.Check(err) {
 		return &sys
 	}
+	removeDefaults(c, &sys)
 	setStarts(c, &sys)
 	sys.Network = value(c, "network", sys.Network, model.ParseNetwork)
 	setFaults(c, &sys)

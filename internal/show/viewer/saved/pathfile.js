@@ -1,5 +1,5 @@
 // The page of a path of agents as a file. It contains the path's story (see package story), and computes each state from that.
-import { $, answers, element, reveal } from "./kit.js";
+import { $, answers, element, reveal, scrollsPane } from "./kit.js";
 import { pathItems, showAgents, showNetwork } from "./show.js";
 import { showDetails } from "./details.js";
 import { fillDiagram, markDiagram, markRow, showSequence } from "./drawings.js";
@@ -13,6 +13,7 @@ const labels = steps.map((step) => step.state);
 const labelled = story.agents.some((a) => a.has_label);
 let selected = last;
 let playing = null;
+document.body.classList.toggle("sources", Boolean(handlers?.some(Boolean)));
 
 // states has for each step the state of the observer, and then that of each agent: { label, outage, fields }.
 const states = [];
@@ -122,7 +123,7 @@ $("play").onclick = play;
 document.onkeydown = (e) => {
   const to = { ArrowUp: selected - 1, ArrowDown: selected + 1, Home: 0, End: last }[e.key];
   if (e.key === "Escape") document.querySelector(".large .enlarge")?.click();
-  if (to === undefined || e.ctrlKey || e.metaKey || e.altKey) return;
+  if (to === undefined || scrollsPane(e) || e.ctrlKey || e.metaKey || e.altKey) return;
   e.preventDefault();
   select(to);
 };

@@ -1,6 +1,6 @@
 // The page of caulk serve. Its only state is the position that it shows, which its address
 // contains; everything else comes from the server.
-import { $, ask, element, get } from "./kit.js";
+import { $, ask, element, get, scrollsPane } from "./kit.js";
 import { link, readLink } from "./link.js";
 import { keys, lastMove, show } from "./show.js";
 import { diagramRequest, showDiagram, showSequence } from "./drawings.js";
@@ -103,9 +103,11 @@ async function play() {
   $("play").textContent = "Play";
 }
 
-// begin shows the start state of a setting or, if bug is set, the nearest violation.
+// begin shows the start state of a setting or, if bug is set, the nearest violation. It returns why the setting is refused, or "".
 async function begin(flags, bug) {
-  if (await go({ flags, start: 0, path: [] }) && bug) await find("violation");
+  if (!(await go({ flags, start: 0, path: [] }))) return $("status").textContent;
+  if (bug) await find("violation");
+  return "";
 }
 
 function keep(name, type, content) {
@@ -163,7 +165,7 @@ $("link").onclick = async () => {
 window.onpopstate = fromAddress;
 
 document.onkeydown = (e) => {
-  if (!state || $("setting").open || e.target.closest("input, select") || e.ctrlKey || e.metaKey || e.altKey) return;
+  if (!state || scrollsPane(e) || $("setting").open || e.target.closest("input, select") || e.ctrlKey || e.metaKey || e.altKey) return;
   const move = state.Moves[keys.indexOf(e.key)];
   const step = { ArrowDown: 1, ArrowUp: -1 }[e.key];
   const large = document.querySelector(".large .enlarge");

@@ -42,3 +42,10 @@ export function reveal(box, part) {
   const offset = top - box.getBoundingClientRect().top + box.scrollTop;
   box.scrollTop = Math.min(offset, Math.max(box.scrollTop, offset + height - box.clientHeight));
 }
+
+// scrollsPane reports whether a key belongs to the pane with the focus, because that has more than it shows. In the
+// path and among the moves, keys select.
+export function scrollsPane(event) {
+  const pane = event.target.closest("section:not(.path, .moves) > *");
+  return Boolean(pane) && pane.scrollHeight > pane.clientHeight && ["ArrowUp", "ArrowDown", "Home", "End"].includes(event.key);
+}

@@ -1,5 +1,5 @@
 // The story of a service: its steps, and for the selected one the source code and the data of the fakes.
-import { $, element, reveal } from "./kit.js";
+import { $, element, reveal, scrollsPane } from "./kit.js";
 import { markRow, showSequence } from "./drawings.js";
 
 let story = null;
@@ -143,7 +143,7 @@ $("previous").onclick = () => select(selected - 1);
 $("next").onclick = () => select(selected + 1);
 document.addEventListener("keydown", (e) => {
   const step = { ArrowUp: -1, ArrowDown: 1 }[e.key];
-  if (!story || !step || $("setting").open || e.target.closest("#moves, select") || e.ctrlKey || e.metaKey || e.altKey) return;
+  if (!story || !step || scrollsPane(e) || $("setting").open || e.target.closest("#moves, select") || e.ctrlKey || e.metaKey || e.altKey) return;
   e.preventDefault();
   select(selected + step);
 });
