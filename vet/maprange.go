@@ -12,6 +12,7 @@ import (
 // a string, or to a list that is not sorted afterwards, or the loop returns the first one.
 func (b *body) mapRanges() {
 	assigned := map[ast.Expr]*types.Var{} // the variables to which expressions are assigned
+	isUnordered := map[ast.Expr]bool{}    // the lists whose order does not matter; as in a loop, a comparison is trusted
 	for n := range ast.Preorder(b.block) {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
@@ -26,7 +27,11 @@ func (b *body) mapRanges() {
 				b.report(n, "ranges over a map, and %s: range over slices.Sorted(maps.Keys(m))", what)
 			}
 		case *ast.CallExpr:
-			if b.calls(n, "slices") == "Collect" && b.isMapIterator(n.Args[0]) && !b.sortedAfter(assigned[n], n.End()) {
+			name := b.calls(n, "slices")
+			if slices.Contains([]string{"Min", "Max", "MinFunc", "MaxFunc", "Contains", "ContainsFunc"}, name) {
+				isUnordered[n.Args[0]] = true
+			}
+			if name == "Collect" && b.isMapIterator(n.Args[0]) && !isUnordered[n] && !b.sortedAfter(assigned[n], n.End()) {
 				b.report(n, "collects the elements of a map in random order: use slices.Sorted")
 			}
 		}

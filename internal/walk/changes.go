@@ -77,7 +77,7 @@ func changedFields(s *stepper.Stepper, start, at stepper.State, made stepper.Cho
 		changed := changeOf(f, was)
 		if was == f.Text {
 			changed.text = hiddenChange(exact, f.Name)
-		} else if entries := changedEntries(before, after, f.Name, namer); entries != "" && len(entries) < len(f.Name+" "+was+arrow+f.Text) {
+		} else if entries := changedEntries(before, after, f.Name, namer); saysMore(entries, f.Name+" "+was+arrow+f.Text) {
 			changed.text, changed.rank = entries, min(changed.rank, rankOfNumbers)
 		}
 		if changed.text == "" {
@@ -170,15 +170,9 @@ func hiddenChange(exact []diff.Change, name string) string {
 // changedEntries describes the parts in which a field of two states differs, such as "Of[4].Until 2 → 3". It returns "" if the field
 // has no parts, or if one of its values is empty, because the other value then lists just the entries that differ.
 func changedEntries(before, after any, name string, namer canonical.Namer) string {
-	old, now := canonical.BriefField(before, name), canonical.BriefField(after, name)
-	if !old.IsValid() || !now.IsValid() || old.Type() != now.Type() {
-		return ""
-	}
 	var texts []string
-	for _, c := range diff.Within(name, old, now, namer) {
+	for _, c := range differingParts(before, after, name, namer) {
 		switch {
-		case c.Field == name:
-			return ""
 		case c.IsAddition(), c.New == "true", c.New == "false":
 			texts = append(texts, c.Field+" → "+c.New)
 		default:
@@ -186,6 +180,25 @@ func changedEntries(before, after any, name string, namer canonical.Namer) strin
 		}
 	}
 	return strings.Join(texts, ", ")
+}
+
+// differingParts returns those of a field of two states, or nil if the field differs as a whole.
+func differingParts(a, b any, name string, namer canonical.Namer) []diff.Change {
+	x, y := canonical.BriefField(a, name), canonical.BriefField(b, name)
+	if !x.IsValid() || !y.IsValid() || x.Type() != y.Type() {
+		return nil
+	}
+	parts := diff.Within(name, x, y, namer)
+	if slices.ContainsFunc(parts, func(c diff.Change) bool { return c.Field == name }) {
+		return nil
+	}
+	return parts
+}
+
+// saysMore reports whether a result of changedEntries is better than the whole values. In two lists of structs, the eye
+// does not find the field that differs.
+func saysMore(entries, whole string) bool {
+	return entries != "" && (len(entries) < len(whole) || strings.Contains(entries, "]."))
 }
 
 // erasure returns the weight of a field that a fault has changed, given the agent's fields at the start.

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -65,4 +67,42 @@ func TestAChangeShowsItsEntries(t *testing.T) {
 	checkChange(t, []int{100, 200, 300}, []int{100, 200, 400}, "Of [100, 200, 300] → [100, 200, 400]")
 	checkChange(t, map[int][]int{1: {3}, 2: {3}}, map[int][]int{1: {3}, 2: {1, 3}}, "Of[2] [3] → [1, 3]")
 	checkChange(t, address{10, 0, 0, 1}, address{10, 0, 0, 2}, "Of 10.0.0.1 → 10.0.0.2")
+}
+
+// ballot hides its owner.
+type ballot struct{ Round, Step, Owner int }
+
+func (b ballot) String() string { return fmt.Sprintf("%d.%d", b.Round, b.Step) }
+
+func TestAStructPrintsByItsMethodUnlessThatHidesTheChange(t *testing.T) {
+	type entry struct {
+		Ballot ballot
+		Value  string
+	}
+	type private struct {
+		promised ballot
+		log      []entry
+	}
+	first, second, ofOther := ballot{1, 2, 0}, ballot{2, 3, 0}, ballot{1, 2, 7}
+	checkChange(t, []entry{{first, "x"}, {}}, []entry{{second, "x"}, {}}, "Of[0].Ballot 1.2 → 2.3")
+	checkChange(t, []entry{{first, "x"}}, []entry{{second, "y"}}, `Of[0].Ballot 1.2 → 2.3, Of[0].Value "x" → "y"`)
+	checkChange(t, []entry{{first, "x"}}, []entry{{ofOther, "x"}}, "Of[0].Ballot.Owner 0 → 7")
+	checkChange(t, private{promised: first}, private{promised: second}, "Of.promised 1.2 → 2.3")
+	checkChange(t, private{promised: first}, private{promised: ofOther}, "Of.promised.Owner 0 → 7")
+	checkChange(t, private{}, private{log: []entry{{Ballot: first}}}, "Of.log [] → [{Ballot: 1.2}]")
+	if label := canonical.Short(private{promised: first}); label != "private{promised: {Round: 1, Step: 2}}" {
+		t.Errorf("the label of a state, which paths store, is now %s", label)
+	}
+}
+
+func TestTheMarkOfAFixShowsOnlyWhatDiffers(t *testing.T) {
+	type node struct{ Term, Votes int }
+	twin := func(to []node) *model.System {
+		return &model.System{Agents: []model.Node{model.Of(changer[[]node]{[]node{{1, 1}, {2, 2}}, to})}}
+	}
+	for want, broken := range map[string][]node{"Of[1].Votes stays 2": {{1, 1}, {2, 3}}, "Of[2] is not added": {{1, 1}, {2, 2}, {3, 3}}} {
+		if _, got := walk.FindFix(twin(broken), twin([]node{{1, 1}, {2, 2}}), nil, []trace.Step{{Label: "change 1"}}); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
 }

@@ -151,10 +151,27 @@ func (t twins) otherFields() (texts []string) {
 			texts = append(texts, changes[i].text)
 			continue
 		}
-		value, _ := textOf(t.words.namer.Brief(after), name)
-		texts = append(texts, strings.TrimSpace(name+" stays "+value))
+		texts = append(texts, t.unchanged(name)...)
 	}
 	return texts
+}
+
+// unchanged describes the parts of a field that only the broken twin changes.
+func (t twins) unchanged(name string) (texts []string) {
+	id := t.broken.made.Move.To
+	after := t.fixed.Present(t.fixed.made.Next, id)
+	for _, c := range differingParts(t.broken.Present(t.broken.made.Next, id), after, name, t.words.namer) {
+		if c.IsRemoval() {
+			texts = append(texts, c.Field+" is not added")
+			continue
+		}
+		texts = append(texts, c.Field+" stays "+c.New)
+	}
+	if texts != nil {
+		return texts
+	}
+	value, _ := textOf(t.words.namer.Brief(after), name)
+	return []string{strings.TrimSpace(name + " stays " + value)}
 }
 
 func (t twins) otherMessages() (texts []string) {

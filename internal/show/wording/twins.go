@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/model"
 )
 
 // Twins says in one line whether a bug is fixed.
@@ -74,7 +75,23 @@ func twins(r *explorer.TwinsReport, reader Reader, assuming string) string {
 		}
 		return name + " may be fixed: " + proof + "; but " + doubt
 	}
-	return name + " is fixed" + caveats.Count(r.Fixed.Caveats) + ": " + proof
+	return name + " is fixed" + caveats.Count(r.Fixed.Caveats) + ": " + proof + unprovedBeside(r)
+}
+
+// unprovedBeside returns a clause about the other properties that are proved in no setting, or "". A fix can break one.
+func unprovedBeside(r *explorer.TwinsReport) string {
+	var names []string
+	for _, p := range r.Fixed.Properties {
+		holdsIn := func(s explorer.SmallerSetting) bool { return slices.Contains(s.Holds, p.Name) }
+		isProved := p.Verdict == explorer.Holds || r.Fixed.Effort != nil && slices.ContainsFunc(r.Fixed.Effort.Smaller, holdsIn)
+		if !isProved && p.Name != r.Broken.Violation.Property && p.Kind != model.KindSometimes.String() {
+			names = append(names, p.Name)
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return "; there is no proof of " + quoted(names, "or")
 }
 
 // SmallestWithBug names the smallest setting in which the broken twin is known to fail. It returns "" if

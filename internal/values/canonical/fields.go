@@ -112,7 +112,7 @@ func (n Namer) Brief(v any) []Field {
 	}
 	var fields []Field
 	for _, l := range appendLeaves(nil, reflect.ValueOf(v), "") {
-		fields = append(fields, FieldOf(l.name, formatter{brief: true, namer: n}.format(l.value, l.name == ""), l.value))
+		fields = append(fields, FieldOf(l.name, formatter{brief: true, exposes: true, namer: n}.format(l.value, l.name == ""), l.value))
 	}
 	return fields
 }
@@ -127,12 +127,15 @@ func BriefField(v any, name string) reflect.Value {
 		if l.name != name || !l.value.IsValid() {
 			continue
 		}
-		if isSharedMap(l.value.Type()) || !new(formatter).writeString(l.value) {
+		if !HasOwnText(l.value) {
 			return l.value
 		}
 	}
 	return reflect.Value{}
 }
+
+// HasOwnText reports whether Brief shows a value by its String method.
+func HasOwnText(v reflect.Value) bool { return !isSharedMap(v.Type()) && new(formatter).writeString(v) }
 
 // BriefText returns a value in the short form of Brief, as one text: Voter{Votes: 2}.
 func BriefText(v any) string { return Namer(nil).BriefText(v) }
@@ -147,7 +150,7 @@ func (n Namer) BriefText(v any) string {
 
 // BriefValue is BriefText for a value that can come from an unexported field, without the name of its type.
 func (n Namer) BriefValue(v reflect.Value) string {
-	return formatter{brief: true, namer: n}.format(v, false)
+	return formatter{brief: true, exposes: true, namer: n}.format(v, false)
 }
 
 // Short returns BriefText, limited to 60 characters. If it is longer, it is cut, and ends with a
@@ -177,8 +180,8 @@ func appendLeaves(list []leaf, v reflect.Value, name string) []leaf {
 	if v.Kind() != reflect.Struct || v.Type() == instantType || isSharedMap(v.Type()) || f.writeString(v) {
 		return append(list, leaf{name, v})
 	}
-	for field, value := range v.Fields() {
-		switch {
+	for i := range v.NumField() {
+		switch field, value := v.Type().Field(i), ExposedField(v, i); {
 		case field.Name == "_" || IsBookkeeping(v.Type(), field):
 		case field.Anonymous && field.Type.Kind() == reflect.Struct && !isSharedMap(field.Type):
 			list = appendLeaves(list, value, name)

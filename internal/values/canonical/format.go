@@ -74,6 +74,7 @@ type formatter struct {
 	ancestors
 	entered int  // number of pointers, slices and maps so far
 	brief   bool // use the short form of Brief
+	exposes bool // use the String methods of unexported fields, too; labels, which paths store, must not
 	cuts    bool // cut long strings
 	namer   Namer
 }
@@ -153,9 +154,29 @@ func (f *formatter) structure(v reflect.Value, named bool) {
 		}
 		first = false
 		f.text(name + ": ")
-		f.value(v.Field(i), false)
+		f.value(f.field(v, i), false)
 	}
 	f.text("}")
+}
+
+func (f *formatter) field(v reflect.Value, i int) reflect.Value {
+	if f.exposes {
+		return ExposedField(v, i)
+	}
+	return v.Field(i)
+}
+
+// ExposedField is v.Field(i), except that the methods of an unexported field can be called, if those of v can.
+func ExposedField(v reflect.Value, i int) reflect.Value {
+	if v.Field(i).CanInterface() || !v.CanInterface() {
+		return v.Field(i)
+	}
+	if !v.CanAddr() {
+		addressable := reflect.New(v.Type()).Elem()
+		addressable.Set(v)
+		v = addressable
+	}
+	return unrestricted(v.Field(i))
 }
 
 // collection writes `[1, 2]`, or `Log{1, 2}` if named is set. Bytes that are text are written as

@@ -150,12 +150,12 @@ func (d differ) compare(old, new reflect.Value, at string) (changes []Change) {
 		return changes
 	case reflect.Struct:
 		t := old.Type()
-		if t == reflect.TypeFor[time.Time]() {
+		if t == reflect.TypeFor[time.Time]() || isBrief && canonical.HasOwnText(old) {
 			return whole
 		}
 		for i := range t.NumField() {
 			if f := t.Field(i); f.Name != "_" && !canonical.IsBookkeeping(t, f) {
-				changes = append(changes, d.compare(old.Field(i), new.Field(i), strings.TrimPrefix(at+"."+f.Name, "."))...)
+				changes = append(changes, d.compare(canonical.ExposedField(old, i), canonical.ExposedField(new, i), strings.TrimPrefix(at+"."+f.Name, "."))...)
 			}
 		}
 		return changes

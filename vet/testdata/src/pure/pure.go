@@ -84,6 +84,7 @@ func (s state) answers() (sent []message) {
 	for _, n := range s.Index {
 		total += n
 	}
+	total += slices.MinFunc(slices.Collect(maps.Values(s.Index)), func(a, b int) int { return a - b })
 	keys := slices.Collect(maps.Keys(s.Index))
 	slices.Sort(keys)
 	return sent
