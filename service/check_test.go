@@ -199,6 +199,15 @@ func TestKeptPathComesFirst(t *testing.T) {
 	mustContain(t, kept, filepath.Base(files[0])+", so there was no search", rerunArgs(t, searched)[2])
 	mustContain(t, runFailing(t, dir, "fixed", false, "-test.v"), "is no longer possible", "with up to 1 crash\n")
 
+	content, err := os.ReadFile(files[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(files[0], []byte(strings.Replace(string(content), `"property":"`, `"property":"former `, 1)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	mustContain(t, runFailing(t, dir, "fixed", true), `is out of date: the test no longer has the property "former `)
+
 	if err := os.WriteFile(files[0], []byte("{"), 0o600); err != nil {
 		t.Fatal(err)
 	}

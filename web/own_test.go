@@ -78,7 +78,7 @@ func TestGoTestOfOnesOwn(t *testing.T) {
 		t.Errorf("without an expression: status %d, %v", status, answer)
 	}
 	_, answer = ask(t, address+"api/file", place+`,"Expr":"mine.All()"}`, nil)
-	if source := fmt.Sprint(answer["Content"]); !strings.Contains(source, "mine.All()") || !strings.Contains(source, "func TestOwnSmall(") {
+	if source := fmt.Sprint(answer["Content"]); !strings.Contains(source, "mine.All()") || !strings.Contains(source, "func TestOwnSmall_") {
 		t.Errorf("%v", answer)
 	}
 }

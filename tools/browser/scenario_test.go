@@ -3,6 +3,7 @@ package browser
 import (
 	"bytes"
 	"fmt"
+	"errors"
 	"io"
 	"os"
 	"os/exec"
@@ -91,6 +92,18 @@ func TestFromAFailingScenario(t *testing.T) {
 	b.do(chromedp.Navigate(serveList(t, nil, test)))
 	b.says("paid twice <b>") // it opens at the failure
 	b.until("document.getElementById('diagram').textContent.includes('paid twice <b>') && !document.querySelector('#diagram b')")
+
+	// The downloaded test builds beside the case, and fails.
+	b.script("window.URL.createObjectURL = (blob) => { blob.text().then((t) => { window.kept = t; }); return '#'; }")
+	b.script("{ const d = document.getElementById('download'); d.value = 'test'; d.dispatchEvent(new Event('change')); }")
+	b.until("Boolean(window.kept)")
+	kept, err := chromedp.Run(b.ctx, chromedp.Evaluate[string]("window.kept"))
+	if err := errors.Join(err, os.WriteFile("kept_test.go", []byte(kept), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	if out, _ := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-run", "_").CombinedOutput(); !bytes.Contains(out, []byte("still fails at move")) {
+		t.Errorf("the test\n%s\nprints\n%s", kept, out)
+	}
 
 	if after := readFile(t, "go.mod"); !bytes.Equal(before, after) {
 		t.Errorf("go.mod has changed from\n%s\nto\n%s", before, after)
