@@ -42,7 +42,7 @@ Exit status:
   2    bad usage, not a path, or the path's property no longer exists
 
 For git bisect run, add --leave-out: a fix often makes a move impossible, and without that flag the path then diverges on every correct commit.`,
-		Details: `A replay without a failure proves nothing if moves were left out or have other messages, if the path no longer leads to an end, or if its loop can no longer repeat. Then replay looks for a violation of the path's property: first on the paths that resemble it, and then with an effort of 1. With --max-states, it searches breadth first instead. Without a limit, the search of a service ends after two million states or one minute.`,
+		Details: `A replay without a failure proves nothing if moves were left out or have other messages, if the path no longer leads to an end, or if its loop can no longer repeat. Then replay looks for a violation of the path's property: first on the paths that resemble it, and then with an effort of 1. With --max-states or --max-time, it searches breadth first instead. Without a limit, the search of a service ends after two million states or one minute.`,
 		Flags: slices.Concat(flags.System(), flags.Faults(), []command.Flag{
 			{Name: "leave-out", Category: "The path", Doc: "skip moves that are no longer possible, unless none is possible"},
 			{Name: "debug", Category: "The path", Doc: "print each move, and then call its handler exactly once, without a time limit; the exit status is 1 or 125"},

@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -23,8 +24,10 @@ import (
 // a test that calls it.
 //
 // test is the function that has the case, and the path names the case. ReplayCase runs that function, but searches none of its
-// cases. The faults, the starts and the sizes are those of the path, so the test keeps its bug if the case gets a smaller setting.
-// The other parameters, and the accepted caveats, are those of the case.
+// cases. The faults and the starts are those of the path, and so are the sizes if the case has an Algorithm. So the test keeps
+// its bug if the case gets a smaller setting. The other parameters, the selected properties and the accepted caveats are those of the case.
+//
+// The test is skipped only with its case: if the function skips itself, or if -short, -skip or -run can have left the case out.
 func ReplayCase(t *testing.T, test func(*testing.T), path string) {
 	t.Helper()
 	p, err := readPath(t, path)
@@ -37,11 +40,20 @@ func ReplayCase(t *testing.T, test func(*testing.T), path string) {
 	keptPaths.Store(t.Name(), k)
 	t.Cleanup(func() {
 		keptPaths.Delete(t.Name())
-		if !k.hasCase && !purity.IsChild() && !t.Skipped() {
+		switch {
+		case k.hasCase || purity.IsChild() || t.Skipped():
+		case canLeaveOutSubtests():
+			t.Skipf("the case %s has not run", printable.Line(name))
+		default:
 			t.Error(printable.Lines(outOfDate(fmt.Errorf("there is no case %s", name))))
 		}
 	})
 	test(t)
+}
+
+// canLeaveOutSubtests reports whether the flags of go test can be the reason why a case has not run.
+func canLeaveOutSubtests() bool {
+	return testing.Short() || strings.Contains(testflag.Flag("test.run")+testflag.Flag("test.skip"), "/")
 }
 
 // keptPath is the path of a call of ReplayCase.
@@ -64,25 +76,28 @@ func keptPathOf(t *testing.T) *keptPath {
 	return nil
 }
 
-// replayIn replays the path in a subtest, if it names a case. variant follows the name of a twin.
-func (k *keptPath) replayIn(t *testing.T, name, variant string, c Case, failure error) {
+// replayIn replays the path in a subtest, if it names a case. The keys of the variants follow that name. failure is the error
+// of making them, or nil.
+func (k *keptPath) replayIn(t *testing.T, name string, variants map[string]Case, failure error) {
 	t.Helper()
 	// Package testing rewrites and numbers names, so only the subtest knows its own. This keeps the other cases out of the log.
-	if !strings.Contains(lettersAndDigits(k.subtest), lettersAndDigits(name)) {
+	isEscaped := strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) })
+	if !isEscaped && !strings.Contains(lettersAndDigits(k.subtest), lettersAndDigits(name)) {
 		return
 	}
 	t.Run(name, func(t *testing.T) {
 		t.Helper()
-		if t.Name()+variant != k.subtest {
+		variant, hasName := strings.CutPrefix(k.subtest, t.Name())
+		c, hasVariant := variants[variant]
+		if !hasName || !hasVariant {
 			return
 		}
 		k.hasCase = true
 		if failure != nil {
 			t.Fatal(printable.Line(failure.Error()))
 		}
-		a := algorithmOf(k.path.Setting.Algo, c.System, c.Options.Algorithm, c.edited.names...)
-		sys, err := settingInCase(*k.path.Setting, &c.System, &a).System(&a)
-		check := pathCheck{sys: sys, errOfSystem: err, path: k.path, terms: c.Want.terms(), purity: c.purity}
+		check := pathCheck{path: k.path, terms: c.Want.terms(), purity: c.purity}
+		check.sys, check.errOfSystem = k.systemIn(&c)
 		check.options = explorer.Options{HandlerTime: c.Options.HandlerTime, Shift: c.Options.Shift}
 		check.run(t)
 	})
@@ -97,27 +112,41 @@ func lettersAndDigits(name string) string {
 	}, name)
 }
 
-// settingInCase returns the setting of a path with the parameters of a case's system, except for the sizes. A fix is often
-// the new value of a parameter.
-func settingInCase(s trace.Setting, sys *model.System, a *model.Algorithm) trace.Setting {
-	params := map[string]int{}
-	maps.Copy(params, sys.Params)
+// systemIn returns the system of a case in the setting of the path. Only the sizes are the path's parameters, because a
+// fix is often the new value of another one.
+func (k *keptPath) systemIn(c *Case) (model.System, error) {
+	setting := *k.path.Setting
+	a := algorithmOf(setting.Algo, c.System, c.Options.Algorithm, c.edited.names...)
+	setting.Params = map[string]int{}
+	maps.Copy(setting.Params, c.System.Params)
 	for _, p := range a.Params {
-		if size, isKept := s.Params[p.Name]; isKept && p.IsSize {
-			params[p.Name] = size
+		if size, isKept := k.path.Setting.Params[p.Name]; isKept && p.IsSize {
+			setting.Params[p.Name] = size
 		}
 	}
-	if maps.Equal(params, sys.Params) {
-		s.Agents = len(sys.Agents)
+	if a.Agents == 0 { // it decides their number itself
+		setting.Agents = 0
 	}
-	s.Params = params
-	return s
+	sys, err := setting.System(&a)
+	if err == nil && len(sys.Agents) < k.path.Setting.Agents {
+		err = fmt.Errorf("the case no longer has %d agents", k.path.Setting.Agents)
+	}
+	isLeftOut := func(p model.Property) bool {
+		isOfIt := func(name string) bool { return name == p.Name || strings.HasPrefix(name, p.Name+": ") } // it can imply others
+		return c.Options.Properties != nil && !isOfIt(k.path.Property) && !slices.ContainsFunc(c.Options.Properties, isOfIt)
+	}
+	sys.Properties = slices.DeleteFunc(slices.Clone(sys.Properties), isLeftOut)
+	return sys, err
 }
 
 // keep writes the test of a violation beside the test of its case, if the flag asks for that.
-func keep(t *testing.T, sys *model.System, r *explorer.Report) {
+func keep(t *testing.T, hasName bool, sys *model.System, r *explorer.Report) {
 	t.Helper()
 	if !testflag.WantsToKeep() || r == nil || r.Violation == nil {
+		return
+	}
+	if !hasName {
+		t.Error("the path is not kept: give the case a Name, by which the new test can find it in any setting")
 		return
 	}
 	name, err := writeTest(nameOf(t), sys, r)

@@ -32,6 +32,7 @@ type vault struct {
 	action  string
 	encode  func(place, value int) any
 	isFixed bool
+	halts   bool // in place of a violation
 }
 
 func (vault) Fresh(model.ID, []model.ID, int) (int, []model.Message[any]) { return 0, nil }
@@ -42,6 +43,8 @@ func (v vault) Receive(right int, m model.Message[any]) (int, []model.Message[an
 	}
 	return right + 1, nil
 }
+
+func (v vault) Halted(right int) bool { return v.halts && right == digitsOfVault }
 
 func (v vault) Actions() []model.Action[int, any] {
 	offer := func(right int) (_ int, sent []model.Message[any], _ bool) {
@@ -56,7 +59,7 @@ func (v vault) Actions() []model.Action[int, any] {
 
 func (v vault) algorithm() []model.Algorithm {
 	isShut := model.EachAgent("shut", func(_ model.ID, right int) error {
-		if right == digitsOfVault {
+		if right == digitsOfVault && !v.halts {
 			return errors.New("it is open")
 		}
 		return nil
@@ -89,6 +92,14 @@ func TestAKeptPathSurvivesChangesOfTheCode(t *testing.T) {
 		if r := replay(t, v.algorithm(), pathIntoVault()); !r.failed || !strings.Contains(r.said, "shut: it is open") {
 			t.Errorf("with %s, failed is %t: %s", name, r.failed, r.said)
 		}
+	}
+}
+
+func TestAKeptHaltSurvivesARename(t *testing.T) {
+	v, p := vault{action: "offer", encode: func(place, value int) any { return keyPress{place, value} }, halts: true}, pathIntoVault()
+	p.Property = ""
+	if r := replay(t, v.algorithm(), p); !r.failed || !strings.Contains(r.said, "Caveat (halt)") {
+		t.Errorf("failed is %t: %s", r.failed, r.said)
 	}
 }
 

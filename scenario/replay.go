@@ -28,7 +28,7 @@ import (
 // Replay first repeats the moves. A fix often makes a move impossible, but so does a new name or a new field. So unless the
 // replay fails, Replay looks for a violation of the path's property on similar paths, and then searches the path's setting
 // for about a second; see explorer.ExploreNear. A violation fails the test, which prints the new path. Otherwise the
-// test passes, and logs what was tried. It is never skipped.
+// test passes, and logs what was tried. It is never skipped. A path to a halt needs no search if all its moves are possible.
 //
 // The test fails as out of date if the algorithm, a parameter or the property no longer exists.
 //

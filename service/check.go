@@ -118,6 +118,7 @@ func (test *Test[S]) runKept(t *testing.T, untyped *setup.Test, file string) (f 
 	untyped = new(*untyped)
 	untyped.Extra = script.ExtraOf(p.Steps)
 	s, err := script.FollowStored(untyped, p, test.Options.Properties)
+	testcall.NoteProperty(t, file, p.Property, p.Property == "" || untyped.NewJudge(0).Has(p.Property))
 	needsParking := false
 	if err == nil && s.Violation != nil {
 		needsParking, err = script.NeedsParking(untyped, s.Moves, s.Violation.Property)
@@ -130,9 +131,6 @@ func (test *Test[S]) runKept(t *testing.T, untyped *setup.Test, file string) (f 
 	case s.Violation != nil:
 		f, err = failureOf(t, untyped.Faults, s.Violation, s.Moves, story.Tell(s.Rules, s.Moves, test.adapters()))
 		return f, "", untyped.Explain(err)
-	case p.Property != "" && !untyped.NewJudge(0).Has(p.Property):
-		return nil, "", fmt.Errorf(`the kept path %s is out of date: the test no longer has the property %q; after a rename, change "property" `+
-			"in the file, and otherwise delete it", file, p.Property)
 	case s.Advice != "":
 		note = fmt.Sprintf("the kept path %s is no longer possible: %s", file, s.Advice)
 	case s.Made < len(p.Steps):

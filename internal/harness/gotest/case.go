@@ -3,6 +3,7 @@ package gotest
 import (
 	"fmt"
 	"go/ast"
+	"go/build/constraint"
 	"go/parser"
 	"go/token"
 	"os"
@@ -23,9 +24,9 @@ func OfCase(name string) (*File, error) {
 	}
 	entries = slices.DeleteFunc(entries, func(e os.DirEntry) bool { return !strings.HasSuffix(e.Name(), "_test.go") })
 	for _, e := range entries {
-		parsed, err := parser.ParseFile(token.NewFileSet(), e.Name(), nil, parser.SkipObjectResolution)
+		parsed, err := parser.ParseFile(token.NewFileSet(), e.Name(), nil, parser.SkipObjectResolution|parser.ParseComments)
 		if err == nil && declares(parsed, function) { // a file that does not parse is not part of this test
-			return &File{Package: parsed.Name.Name, Function: function}, nil
+			return &File{Package: parsed.Name.Name, Function: function, Constraint: constraintOf(parsed)}, nil
 		}
 	}
 	return nil, fmt.Errorf("no Go file in the current folder has the function %s: run the test in the folder of its package", function)
@@ -36,4 +37,15 @@ func declares(file *ast.File, function string) bool {
 		f, isFunction := d.(*ast.FuncDecl)
 		return isFunction && f.Recv == nil && f.Name.Name == function
 	})
+}
+
+func constraintOf(file *ast.File) string {
+	for _, group := range file.Comments {
+		for _, c := range group.List {
+			if c.Pos() < file.Package && constraint.IsGoBuild(c.Text) {
+				return c.Text
+			}
+		}
+	}
+	return ""
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"go/parser"
 	"go/token"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -29,7 +30,8 @@ type File struct {
 	// the file.
 	Import string
 
-	Function string // the test that has the case of the paths, in place of Algorithms; see OfCase
+	Function   string // the test that has the case of the paths, in place of Algorithms; see OfCase
+	Constraint string // the line //go:build of that test's file, or ""
 
 	Tests []Test
 }
@@ -47,6 +49,9 @@ type Test struct {
 // It is formatted if the expression is. Package go/format would make the first build of each test slower.
 func (f *File) Source() ([]byte, error) {
 	var b bytes.Buffer
+	if f.Constraint != "" {
+		b.WriteString(f.Constraint + "\n\n")
+	}
 	fmt.Fprintf(&b, "package %s\n\nimport (\n\t\"testing\"\n\n%s)\n", f.Package, f.imports())
 	taken := map[string]bool{}
 	for _, t := range f.Tests {
@@ -66,8 +71,16 @@ func (f *File) Source() ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// NameOf returns a name for a file that no other source has.
-func NameOf(source []byte) string { return fmt.Sprintf("kept_%.4x_test.go", sha256.Sum256(source)) }
+var hashInName = regexp.MustCompile(`(?m)^func Test\S*_([0-9a-f]+)\(`)
+
+// NameOf returns a name for a file with one test. Two such files have the same name if they declare the same function.
+func NameOf(source []byte) string {
+	var hash []byte
+	if match := hashInName.FindSubmatch(source); match != nil {
+		hash = match[1]
+	}
+	return fmt.Sprintf("kept_%s_test.go", hash)
+}
 
 // imports returns the lines for the packages outside the standard library.
 func (f *File) imports() string {
@@ -99,7 +112,7 @@ func (f *File) imports() string {
 func (t *Test) name(path string) string {
 	system := t.Path.Setting.Algo
 	if _, test, isTest := servicetest.SplitName(system); isTest {
-		system = strings.TrimPrefix(test, "Test")
+		system = "Kept" + strings.TrimPrefix(test, "Test") // so that -run with the name of that test does not match it
 	}
 	return fmt.Sprintf("Test%s%s_%.4x", camel(system), camel(t.Subject), sha256.Sum256([]byte(path)))
 }

@@ -28,8 +28,8 @@ type Options struct {
 	Search   explorer.Options // limits and progress; Path selects the properties
 	Replayed func(moves int)  // the progress of the replay of agents; can be nil
 
-	// IsBrief is for a test, which has no verdict "diverged", and runs often. Unless the replay fails, a search always
-	// follows, but gets little work.
+	// IsBrief is for a test, which has no verdict "diverged", and runs often. A search follows even a whole replay, if the
+	// path names a property, but it gets little work.
 	IsBrief bool
 }
 
@@ -131,7 +131,7 @@ func (o Options) exploreNear(sys *model.System, p trace.Path) exploreFunc {
 		switch {
 		case !Knows(sys, p.Property):
 			return nil, fmt.Errorf("%s no longer has the property %q", cmp.Or(sys.Name, "the system"), p.Property)
-		case search.MaxStates > 0: // an effort has no such limit
+		case search.MaxStates > 0 || search.MaxTime > 0: // the user has said how far to search
 			return explorer.Explore(ctx, *sys, search)
 		case !o.IsBrief:
 			search.Effort = 1

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/harness/outcome"
@@ -172,6 +174,36 @@ func Unreadable(file string, cause error) error {
 }
 
 var errUnreadable = errors.New("cannot read the kept path")
+
+// keptFile is a kept path of a test that is running.
+type keptFile struct {
+	t    *testing.T
+	name string
+}
+
+// hasProperty has an *atomic.Bool for each keptFile.
+var hasProperty sync.Map
+
+// NoteProperty says whether a call of Check has the property of a kept path. All calls in a test share their kept
+// paths, so the test fails at its end, if no call has had it.
+func NoteProperty(t *testing.T, file, property string, exists bool) {
+	key := keptFile{t, file}
+	stored, isKnown := hasProperty.LoadOrStore(key, new(atomic.Bool))
+	isFound := stored.(*atomic.Bool)
+	if exists {
+		isFound.Store(true)
+	}
+	if isKnown {
+		return
+	}
+	t.Cleanup(func() {
+		hasProperty.Delete(key)
+		if !isFound.Load() && !t.Failed() && !t.Skipped() {
+			t.Errorf(`the kept path %s is out of date: the test no longer has the property %q; after a rename, change "property" `+
+				"in the file, and otherwise delete it", printable.Line(file), property)
+		}
+	})
+}
 
 // Warn logs what RunKept has passed over in a file.
 func Warn(t *testing.T, file string, warnings []string) {
