@@ -52,6 +52,28 @@ func TestTheFloorGoesFirstOnlyWhileTheFixLacksAProof(t *testing.T) {
 	wantSlices(t, "without a smaller setting", s.runFor(800), map[Kind]int{BreadthFirst: 200, SmallerFixes: 600}, 1)
 }
 
+func TestProversGiveToTheDescentWhileAProofIsLackingAndCostly(t *testing.T) {
+	for name, c := range map[string]struct {
+		lacksProof bool
+		ofStep     cost.Work
+		gives      bool
+	}{
+		"a costly floor": {true, 10 * unit, true},
+		"a cheap floor":  {true, slice, false},
+		"with a proof":   {false, 10 * unit, false},
+	} {
+		s := simulateFix(SmallerFailures)
+		s.facts.Ladder.HasStep = true
+		s.facts.Ladder.LacksProof = c.lacksProof
+		s.facts.Ladder.OfStep = float64(c.ofStep)
+		s.runFor(1000)
+		received := s.find(SmallerFailures).received
+		if gives := received > s.find(BreadthFirst).Work; gives != c.gives || (!gives && received > 0) {
+			t.Errorf("%s: the descent has received %d slices", name, received/slice)
+		}
+	}
+}
+
 func TestAWholeProofGetsWorkOnlyIfItIsInReach(t *testing.T) {
 	for name, c := range map[string]struct {
 		ofWhole, done cost.Work
